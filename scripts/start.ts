@@ -76,7 +76,7 @@ if (!ensureBuilt()) process.exit(1);
 const background = inBackground(APART, CONFORM_FLAGS);
 for (const flag of CONFORM_FLAGS) setFlagsFromString(flag);
 
-const isProved = ({ outcome }: Result): boolean => outcome === 'exhaustive';
+const isExhaustive = ({ outcome }: Result): boolean => outcome === 'exhaustive';
 console.log(
   'Check each specification, replay its traces against the code, and compare every transition.',
 );
@@ -84,11 +84,11 @@ for (const protocol of PROTOCOLS) {
   const { check, replay, conform } = commandsOf(protocol);
   console.log(`\n${protocol.title}${protocol.isScenario ? ', in one scenario' : ''}`);
 
-  const checked = await run(check, isProved);
+  const checked = await run(check, isExhaustive);
   printRow(checked, checked.distinct, 'states', check);
   const replayed = await run(replay, ({ outcome }) => outcome === 'tested');
   printRow(replayed, replayed.models?.[0]?.traces?.length, 'traces', replay);
-  const compared = await run(conform, isProved);
+  const compared = await run(conform, isExhaustive);
   printRow(compared, compared.models?.[0]?.transitions, 'transitions', conform);
 }
 

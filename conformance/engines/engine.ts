@@ -286,7 +286,7 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
   readonly search?: SearchDetails;
   readonly warnings?: readonly string[];
   /**
-   * As in `Engine`. If it is set, the verdict `ok` proves nothing. It is also one of the warnings.
+   * As in `Engine`. If it is set, the verdict `ok` is not reliable. It is also one of the warnings.
    */
   readonly unsound?: string;
   readonly secondOpinion?: SecondOpinion;

@@ -75,10 +75,10 @@ export const kit = raftBinding({ runs: 1, create: () => readFile('planted'), del
 `;
 
 const PASSING = {
-  plain: 'proved',
-  hidden: 'proved',
-  cloned: 'proved',
-  clonedPure: 'proved',
+  plain: 'exhaustive',
+  hidden: 'exhaustive',
+  cloned: 'exhaustive',
+  clonedPure: 'exhaustive',
   clock: 'tested',
   race: 'tested',
   outside: 'tested',
@@ -113,7 +113,7 @@ const record = (name: string, run: () => Promise<string>) => test(name, () => {
 replayTests(test, bindings.plain, 'traces');
 record('replay', async () => (await expectReplay(bindings.plain, 'traces')).traces[0].steps + ' steps');
 record('refusal', async () => 'state ' + (await expectRefusal(bindings.clonedPure, 'bad.itf.json')).stateNumber);
-for (const [name, binding] of Object.entries(bindings)) record(name, async () => ((await expectLockstep(binding)).proved ? 'proved' : 'tested'));
+for (const [name, binding] of Object.entries(bindings)) record(name, async () => ((await expectLockstep(binding)).proved ? 'exhaustive' : 'tested'));
 `;
 
 const project = new Folder();

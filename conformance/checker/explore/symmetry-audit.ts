@@ -15,7 +15,7 @@
  *
  * The sample leaves out the invariants that are symmetric by their form (symmetric-form.ts), and is
  * not needed if all formulas are. With `--audit all`, every formula is tested in every permutation
- * of every state, which proves the reduction right.
+ * of every state, which shows that the reduction is right.
  *
  * Tests: test/conformance/checker/explore/symmetry-audit.test.ts plants each kind of asymmetry.
  */

@@ -301,15 +301,15 @@ function failureOf({ rows }: FolderRun): Note | undefined {
 
 function claimOf({ rows, leftOut, share }: FolderRun): Claim {
   // An expected violation ends its search early, so it counts as a test.
-  const proved = rows.filter((row) => row.isExhaustive).length;
-  if (proved === rows.length && leftOut.length === 0 && share === undefined) {
+  const exhaustive = rows.filter((row) => row.isExhaustive).length;
+  if (exhaustive === rows.length && leftOut.length === 0 && share === undefined) {
     const summary =
       'Checked every state within the bounds of each configuration, and found no violation.';
     return { outcome: 'exhaustive', label: 'OK', summary };
   }
-  const holding = `${counted(proved, 'model holds within its', 'models hold within their')} bounds`;
+  const holding = `${counted(exhaustive, 'model holds within its', 'models hold within their')} bounds`;
   const summary =
-    proved === 0
+    exhaustive === 0
       ? 'No unexpected result. This is not exhaustive.'
       : `No unexpected result. ${holding}; the rest is not exhaustive.`;
   return { outcome: 'tested', label: 'TESTED', summary };

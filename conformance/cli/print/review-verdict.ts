@@ -127,8 +127,8 @@ function claimOf(review: Review): Claim {
   if (models.length === 0)
     return tested('UNCHANGED', 'No model runs anything that changed, so nothing was compared.');
 
-  const proved = models.filter(isSearchedFully).length;
-  const outcome = proved === models.length ? 'exhaustive' : 'tested';
+  const exhaustive = models.filter(isSearchedFully).length;
+  const outcome = exhaustive === models.length ? 'exhaustive' : 'tested';
   if (models.some(({ isNew }) => isNew)) {
     const limit =
       outcome === 'exhaustive' ? " within the models' bounds" : '. This is not exhaustive';
@@ -136,13 +136,17 @@ function claimOf(review: Review): Claim {
     const summary = `${others}, and code and specification agree${limit}.`;
     return { outcome, label: 'NEW', summary };
   }
-  return { outcome, label: 'UNCHANGED', summary: unchangedText(proved, models.length - proved) };
+  return {
+    outcome,
+    label: 'UNCHANGED',
+    summary: unchangedText(exhaustive, models.length - exhaustive),
+  };
 }
 
-function unchangedText(proved: number, tested: number): string {
+function unchangedText(exhaustive: number, tested: number): string {
   if (tested === 0) return 'No reachable transition changed within the bounds of these models.';
-  return proved > 0
-    ? `No change: ${counted(proved, 'model')} checked exhaustively within bounds, and ${tested} only tested.`
+  return exhaustive > 0
+    ? `No change: ${counted(exhaustive, 'model')} checked exhaustively within bounds, and ${tested} only tested.`
     : 'No change was found. This is not exhaustive.';
 }
 

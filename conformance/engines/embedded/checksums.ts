@@ -1,6 +1,6 @@
 /**
  * Checksums for the files of a search. A lost block of the queue or a wrong fingerprint would hide
- * states, and the search would still end as a proof.
+ * states, and the search would still count as exhaustive.
  *
  * Invariant: a checksum is computed from memory when the data is written, and is kept outside the
  * file. So it also exposes a file that was replaced by another intact file. CRC-32 is enough,

@@ -161,7 +161,7 @@ class Search<S, A extends Tagged> {
 
 /**
  * Searches for a violation of `wanted`, first near the starts and then at random. `undefined` does
- * not prove that there is none.
+ * not show that there is none.
  */
 export function consequence<S, A extends Tagged>(
   code: CodeModel<S, A>,

@@ -299,7 +299,7 @@ export function reportOf(
     const message = failure ?? last?.message ?? 'no model was checked';
     return { ...common, verdict: 'incomplete', by: last?.by, message };
   }
-  const doubt = findings.flatMap((f) => f.limits ?? []).find(({ endsProof }) => endsProof);
+  const doubt = findings.flatMap((f) => f.limits ?? []).find(({ makesPartial }) => makesPartial);
   if (control && !isOriginal && doubt !== undefined)
     return { ...common, verdict: 'incomplete', by: undefined, message: doubt.text };
   // Only a control counts as equivalent. Any other mutant without a difference is a survivor.

@@ -14,8 +14,8 @@ const LABELS = {
 export interface Limit {
   readonly kind: keyof typeof LABELS;
   readonly text: string;
-  /** Whether a search with this limit is only a test. Other limits narrow what it proves. */
-  readonly endsProof: boolean;
+  /** Whether a search with this limit is only a test. Other limits narrow what it shows. */
+  readonly makesPartial: boolean;
   /** Set if the limit passes only when the user accepts it. */
   readonly gap?: Gap;
 }
@@ -25,7 +25,7 @@ export function gapsOf(unchecked: readonly Unchecked[], acceptance: Acceptance):
 }
 
 export function limitOfGap(gap: Gap): Limit {
-  return { kind: 'weakness', text: gap.text, endsProof: false, gap };
+  return { kind: 'weakness', text: gap.text, makesPartial: false, gap };
 }
 
 export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly Limit[] {
@@ -33,10 +33,10 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
   const limits = (
     kind: Limit['kind'],
     ...texts: readonly (string | false | undefined)[]
-  ): Limit[] => texts.flatMap((text) => (text ? { kind, text, endsProof: false } : []));
+  ): Limit[] => texts.flatMap((text) => (text ? { kind, text, makesPartial: false } : []));
   const hidden = (live?.notCompared ?? result.inferred?.omitted)?.join(', ');
 
-  // Only a proof needs assumptions.
+  // Only an exhaustive search needs assumptions.
   const assumptions = limits(
     'assumption',
     live && 'the key identifies all state, and there is none outside the system',
@@ -45,7 +45,7 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
   return [
     ...gaps.map(limitOfGap),
     ...(complete ? assumptions : []),
-    ...limits('weakness', unproved).map((limit) => ({ ...limit, endsProof: true })),
+    ...limits('weakness', unproved).map((limit) => ({ ...limit, makesPartial: true })),
     ...limits(
       'weakness',
       ...(live?.limits ?? []),

@@ -278,7 +278,7 @@ export interface AnyBinding
  *   }),
  *   source: (name) => ({ file: 'src/counter.ts', name }),
  * });
- * console.log((await expectLockstep(binding)).proved); // => true
+ * console.log((await expectLockstep(binding)).outcome); // => exhaustive
  */
 export function anyBinding<S, A extends Tagged, V extends string = string>(
   binding: Binding<S, A, V>,

@@ -12,7 +12,7 @@ import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
-import { assumedBy, type Entry, invalidBy, Reached, stepHash, unprovedBy } from './reached.ts';
+import { assumedBy, doubtBy, type Entry, invalidBy, Reached, stepHash } from './reached.ts';
 import { type LockstepProgress, type LockstepResult, Tally } from './result.ts';
 import { type Sides, sidesOf } from './sides.ts';
 
@@ -145,7 +145,7 @@ class Exhaustive<S, A extends Tagged> {
     const { sameness } = this.reached;
     const invalid = invalidBy(sameness);
     if (invalid !== undefined) return { ...this.result('incomplete', invalid), sameness };
-    const unproved = unprovedBy(sameness);
+    const unproved = doubtBy(sameness);
     if (unproved !== undefined)
       return { ...this.result('identical'), complete: false, sameness, unproved };
     return { ...this.result('identical'), sameness, assumed: assumedBy(sameness) };

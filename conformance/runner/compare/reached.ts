@@ -24,8 +24,8 @@
  *
  * Invariant: a complete search has expanded every key that it reached, and `Sameness` records what
  * it left out. `hasAllForms` becomes false as soon as one form is dropped. The verdict then states
- * that assumption (`assumedBy`), or is only a test if a form has mattered (`unprovedBy`). A copy
- * that takes other steps makes the search invalid (`invalidBy`).
+ * that assumption (`assumedBy`), or is only a test if a form has mattered (`doubtBy`). A copy that
+ * takes other steps makes the search invalid (`invalidBy`).
  *
  * Stateful systems have no forms, because their default key includes the order
  * (adapters/keys/key.ts).
@@ -373,8 +373,8 @@ function formB(node: Keyed): number {
 
 const FORM = 'the order of sets, maps and object keys';
 
-/** The reason why a search that found no difference is no proof. */
-export function unprovedBy({ formMatters, hasAllForms }: Sameness): string | undefined {
+/** The reason why a search that found no difference is not exhaustive. */
+export function doubtBy({ formMatters, hasAllForms }: Sameness): string | undefined {
   return formMatters && !hasAllForms
     ? `the code's steps depend on ${FORM} or on hidden fields, and there are too many orders to try them all`
     : undefined;
@@ -387,7 +387,7 @@ export function invalidBy({ copyDiffers }: Sameness): string | undefined {
     : undefined;
 }
 
-/** What a proof takes on trust, as clauses for the verdict. */
+/** What an exhaustive search takes on trust, as clauses for the verdict. */
 export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
   return [
     ...(hasAllForms

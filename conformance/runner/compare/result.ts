@@ -74,8 +74,8 @@ export interface Violation {
 
 export interface LockstepResult {
   /**
-   * `identical` means that no difference was found. It proves that none exists only if `complete`
-   * is true.
+   * `identical` means that no difference was found. It shows that none exists only if `complete` is
+   * true.
    */
   readonly verdict: 'identical' | 'divergent' | 'incomplete';
   /** True if every reachable pair was compared. */
@@ -130,11 +130,11 @@ export interface LockstepResult {
   readonly unchecked?: readonly Unchecked[];
   /** What the check has noticed and not checked, whether the binding accepts it or not. */
   readonly gaps?: readonly Gap[];
-  /** The reason why a search without a difference is no proof. */
+  /** The reason why a search without a difference is not exhaustive. */
   readonly unproved?: string;
   /** For pure code, how far the search has tested that equal states behave alike. */
   readonly sameness?: Sameness;
-  /** What a proof for pure code takes on trust. */
+  /** What an exhaustive search of pure code takes on trust. */
   readonly assumed?: readonly string[];
   /** What the reference interpreter evaluated again. */
   readonly audit?: AuditSummary;

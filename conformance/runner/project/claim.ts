@@ -11,7 +11,7 @@ import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '..
 import { checkGaps, vacuityGaps, vacuityOf } from './check-gaps.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
 
-/** Why no search of a model is a proof, if `usesChanceOrClock` holds for it. */
+/** Why no search of a model is exhaustive, if `usesChanceOrClock` holds for it. */
 export const CHANCE_OR_CLOCK = 'the specification uses random choices or the clock';
 
 /** The verdict of one model, by any engine. */
@@ -113,7 +113,7 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
     ),
   ];
 
-  const doubt = unprovedSummary(answer, subject);
+  const doubt = partialSummary(answer, subject);
   if (doubt !== undefined)
     return judge(notes, { outcome: 'tested', label: 'TESTED', summary: doubt });
   const summary =
@@ -128,7 +128,7 @@ export function hasLimits(answer: Answer, subject: Subject): boolean {
   return limitsFact(answer, subject).items.length > 0;
 }
 
-/** The reasons why even a search that passes is not a proof. */
+/** The reasons why even a search that passes is not exhaustive. */
 export function limitsFact(answer: Answer, { isRandom, wanted, steps }: Subject): Fact {
   const { engine, unsound, verdict, complete, message = 'the search ended early' } = answer;
   // A specification can end its own search with TLCSet("exit", TRUE).
@@ -150,8 +150,8 @@ function isSimulation({ complete }: Answer, { steps }: Subject): boolean {
   return steps !== undefined && !complete;
 }
 
-/** The summary of a pass that falls short of a proof of all requested checks, if this is one. */
-function unprovedSummary(answer: Answer, subject: Subject): string | undefined {
+/** The summary of a pass that has not made all requested checks exhaustively, if this is one. */
+function partialSummary(answer: Answer, subject: Subject): string | undefined {
   const { runs, bound: length, complete, search, unchecked = [] } = answer;
   const { wanted } = subject;
   if (isSimulation(answer, subject)) {

@@ -5,7 +5,7 @@
  * Each server follows its own lines with its own set of possible states, in which the other
  * servers' values stay as they began. All servers share the messages that any possible step has
  * sent. That allows every step of a real behaviour, and more. So a line that fits no state here
- * fits no behaviour, but reaching the end proves nothing.
+ * fits no behaviour, but reaching the end shows nothing.
  *
  * A line may receive a message whose line is up to the skew younger. So the lines of a window of
  * time are repeated until they send nothing new, and only then are the oldest of them judged.

@@ -13,7 +13,7 @@
  * run, an earlier wrong step is the likely cause, so the whole run is compared.
  *
  * Invariant: a pass means that every compared step agrees, and that every chosen state could be
- * compared. It is never a proof.
+ * compared. It is never exhaustive.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';

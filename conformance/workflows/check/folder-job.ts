@@ -59,7 +59,8 @@ export interface Row {
   /** The verdict in the words of an `expect` comment, if the check reached one. */
   readonly found?: string;
   /**
-   * Whether the limits in the configuration left states unchecked, so that a pass proves nothing.
+   * Whether the limits in the configuration left states unchecked, so that a pass is not
+   * exhaustive.
    */
   readonly isSimulated?: true;
   readonly isCutShort?: true;

@@ -1,8 +1,8 @@
 /**
- * Tries long random walks beyond the constraints of a model that has been proved, unless the
- * binding has property-based tests. A difference there is a finding. Code that is meant only for
- * the states within a constraint accepts the gap `beyond` for it, and the runs then keep that
- * constraint.
+ * Tries long random walks beyond the constraints of a model that has been checked exhaustively,
+ * unless the binding has property-based tests. A difference there is a finding. Code that is meant
+ * only for the states within a constraint accepts the gap `beyond` for it, and the runs then keep
+ * that constraint.
  */
 import { KeptProgram, type Model } from '../../checker/index.ts';
 import { acceptingLines, DEFAULT_SEED, gap, type LockstepResult } from '../../runner/index.ts';
@@ -23,7 +23,7 @@ const BUDGET = { transitions: 40_000, elements: 200, number: 1 << 27 };
 const MAX_SECONDS = 60;
 
 export interface Beyond {
-  /** The result of the proof, with what the runs have found. */
+  /** The result of the search, with what the runs have found. */
   readonly result: LockstepResult;
   /** The context in which to explain a difference. */
   readonly context?: Context;
@@ -32,7 +32,7 @@ export interface Beyond {
 
 export async function lookBeyond(
   context: Context,
-  proof: LockstepResult,
+  searched: LockstepResult,
 ): Promise<Beyond | undefined> {
   const { model, selected, catalogue, cwd } = context;
   const { binding } = selected;
@@ -40,7 +40,7 @@ export async function lookBeyond(
     ...new Set([...model.constraints, ...model.actionConstraints].map(({ name }) => name)),
   ];
   const isPlain = !isLive(binding) && binding.wide === undefined && !isOwnCatalogue(catalogue);
-  if (!proof.complete || names.length === 0 || !isPlain) return undefined;
+  if (!searched.complete || names.length === 0 || !isPlain) return undefined;
 
   const acceptance = acceptanceOf(binding, cwd);
   const gapsFor = (constraints: readonly string[], reason: string = '') =>
@@ -49,14 +49,14 @@ export async function lookBeyond(
     );
   const kept = names.filter((name) => binding.accept?.beyond?.includes(name));
   const left = names.filter((name) => !kept.includes(name));
-  const gaps = [...(proof.gaps ?? []), ...gapsFor(kept)];
-  if (left.length === 0) return { result: { ...proof, gaps } };
+  const gaps = [...(searched.gaps ?? []), ...gapsFor(kept)];
+  if (left.length === 0) return { result: { ...searched, gaps } };
 
   const wider = keeping(model, kept);
   const { divergence, message } = await takeLongWalks(context, wider);
   if (divergence === undefined) {
-    if (message === undefined) return { result: { ...proof, gaps }, hasRun: true };
-    return { result: { ...proof, gaps: [...gaps, ...gapsFor(left, `, because ${message}`)] } };
+    if (message === undefined) return { result: { ...searched, gaps }, hasRun: true };
+    return { result: { ...searched, gaps: [...gaps, ...gapsFor(left, `, because ${message}`)] } };
   }
 
   const notes = acceptingLines(gapsFor(left)).map(
@@ -64,7 +64,7 @@ export async function lookBeyond(
       `this difference is beyond the constraints. If the code is not meant for such states, add this to ${where}:\n  ${lines.join()}`,
   );
   return {
-    result: { ...proof, verdict: 'divergent', complete: false, divergence, notes },
+    result: { ...searched, verdict: 'divergent', complete: false, divergence, notes },
     context: { ...context, model: wider, task: { mode: 'wide', seed: DEFAULT_SEED } },
     hasRun: true,
   };

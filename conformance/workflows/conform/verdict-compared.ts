@@ -9,7 +9,7 @@ import {
   type Replaying,
   type Task,
 } from './model-report.ts';
-import { extentOf, isProved, namesOf } from './verdict-models.ts';
+import { extentOf, isExhaustivelyChecked, namesOf } from './verdict-models.ts';
 
 /** @param hasSeveral whether the run has several models, so that each line must name its own */
 export function comparedFacts(
@@ -18,7 +18,7 @@ export function comparedFacts(
 ): readonly Fact[] {
   const alike = groupBy(
     models.filter((model) => !isWide(model)),
-    (model) => [isProved(model), model.walked === undefined, relationOf(model)].join(),
+    (model) => [isExhaustivelyChecked(model), model.walked === undefined, relationOf(model)].join(),
   );
 
   const facts = [...alike.values()].flatMap((group) => {
@@ -26,7 +26,7 @@ export function comparedFacts(
     const names = hasSeveral ? `${namesOf(group)}: ` : '';
     const how = [extentText(group, task), relationOf(first)].filter(Boolean).join('; ');
     return [
-      fact(isProved(first) ? 'Compared' : 'Tested', `${names}${how}`),
+      fact(isExhaustivelyChecked(first) ? 'Compared' : 'Tested', `${names}${how}`),
       unseenFact(first, task),
     ];
   });
@@ -45,7 +45,9 @@ function extentText(models: readonly ModelReport[], task: Task): string {
 
   const walks = sumOf(models, ({ walked }) => walked?.walks ?? 0);
   if (walks > 0) return `${counted(walks, 'random walk')}, with ${extentOf(models)}`;
-  return models.every(isProved) ? `all ${extentOf(models, 'reachable state')}` : extentOf(models);
+  return models.every(isExhaustivelyChecked)
+    ? `all ${extentOf(models, 'reachable state')}`
+    : extentOf(models);
 }
 
 function tracesText(models: readonly ModelReport[], { generated, leftOut }: Replaying): string {

@@ -8,9 +8,9 @@ import { type ConformVerdict, isWide, type ModelReport } from './model-report.ts
 export const MAX_LISTED_MODELS = 4;
 
 /** Whether every reachable state was compared, with no difference and no reason for doubt. */
-export function isProved(model: ModelReport): boolean {
+export function isExhaustivelyChecked(model: ModelReport): boolean {
   const { verdict, complete } = model.result;
-  const hasDoubt = limitsOf(model.result).some(({ endsProof }) => endsProof);
+  const hasDoubt = limitsOf(model.result).some(({ makesPartial }) => makesPartial);
   return verdict === 'identical' && complete && !hasDoubt && !isWide(model);
 }
 
@@ -27,7 +27,7 @@ export function wordOf(model: ModelReport): string {
   const { violation, choices } = model.result;
   const verdict = modelVerdict(model);
   if (verdict !== 'identical') return violation === undefined ? verdict : 'violated';
-  if (!isProved(model)) return 'tested';
+  if (!isExhaustivelyChecked(model)) return 'tested';
   return choices === undefined ? model.relation : 'refines';
 }
 

@@ -27,7 +27,7 @@ import { kitFacts, kitSummary, partFacts } from './verdict-kit.ts';
 import { leftOutFacts } from './verdict-limits.ts';
 import {
   extentOf,
-  isProved,
+  isExhaustivelyChecked,
   MAX_LISTED_MODELS,
   modelFacts,
   namesOf,
@@ -176,17 +176,17 @@ function claimOf(report: ConformReport): Claim {
   const { models } = report;
   // A property-based test adds to an exhaustive search, and takes nothing away from it.
   const small = models.filter((model) => !isWide(model));
-  const isExhaustive = small.length > 0 && small.every(isProved);
+  const isExhaustive = small.length > 0 && small.every(isExhaustivelyChecked);
   const refines = small.some((model) => wordOf(model) === 'refines');
-  const proofLabel = refines ? 'REFINES' : 'IDENTICAL';
+  const exhaustiveLabel = refines ? 'REFINES' : 'IDENTICAL';
   return {
     outcome: isExhaustive ? 'exhaustive' : 'tested',
-    label: isExhaustive ? proofLabel : 'TESTED',
-    summary: isExhaustive ? proofSummary(models, refines) : testSummary(report),
+    label: isExhaustive ? exhaustiveLabel : 'TESTED',
+    summary: isExhaustive ? exhaustiveSummary(models, refines) : testSummary(report),
   };
 }
 
-function proofSummary(models: readonly ModelReport[], refines: boolean): string {
+function exhaustiveSummary(models: readonly ModelReport[], refines: boolean): string {
   const wide = models.filter(isWide).length;
   if (wide > 0)
     return `Checked every state within the bounds of ${counted(models.length - wide, 'model')}, and ran ${counted(wide, 'property-based test')}.`;
@@ -197,9 +197,9 @@ function proofSummary(models: readonly ModelReport[], refines: boolean): string 
 
 function testSummary(report: ConformReport): string {
   const { models } = report;
-  const proved = models.filter(isProved).length;
-  if (proved > 0)
-    return `No difference: ${counted(proved, 'model')} checked exhaustively within bounds, and ${grouped(models.length - proved)} only tested.`;
+  const exhaustive = models.filter(isExhaustivelyChecked).length;
+  if (exhaustive > 0)
+    return `No difference: ${counted(exhaustive, 'model')} checked exhaustively within bounds, and ${grouped(models.length - exhaustive)} only tested.`;
   if (models.some(({ kit }) => kit === undefined))
     return `No difference in ${sampleOf(report)}. This is not exhaustive.`;
 

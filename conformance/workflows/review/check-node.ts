@@ -143,8 +143,8 @@ export async function search(
   };
   const selected = selectedIn(version.binding, job);
   const budget: Budget = { ceiling, skips };
-  const proof = await checkVersion(job, version, selected, budget, { onProgress });
-  if (job.isShipped) return proof;
+  const searched = await checkVersion(job, version, selected, budget, { onProgress });
+  if (job.isShipped) return searched;
 
   const { binding, model } = version;
   const context: Context = {
@@ -156,7 +156,7 @@ export async function search(
     argument: job.binding,
     task: { mode: 'exhaustive', maxStates: undefined },
   };
-  return (await lookBeyond(context, proof))?.result ?? proof;
+  return (await lookBeyond(context, searched))?.result ?? searched;
 }
 
 /** The reason why a search is incomplete, unless the review's own limits have ended it. */

@@ -1,4 +1,4 @@
-/** Decides what the files of two versions prove about their code, before any model runs. */
+/** Decides what the files of two versions show about their code, before any model runs. */
 import type { Node } from 'typescript';
 import { type Compiler, escapeIn } from '../../mutation/index-node.ts';
 import { isChild } from '../../runner/index-node.ts';

@@ -20,7 +20,7 @@ export function isSearchedFully(model: ModelReview): boolean {
     method === 'search' &&
     complete &&
     unproved === undefined &&
-    !limits.some((one) => one.endsProof)
+    !limits.some((one) => one.makesPartial)
   );
 }
 

@@ -114,7 +114,7 @@ ${races.block('// a binding of a mutex, whose acquire() resolves to a function t
   });
 });
 
-test("the manual's lock with growing tickets is proved with its key, and only tested with variants", async () => {
+test("the manual's lock with growing tickets is checked exhaustively with its key, and only tested with variants", async () => {
   const tickets: readonly Edit[] = [
     ['lock.ts', 'class Lock {', '$& nextTicket = 0;'],
     ['lock.ts', 'includes(client)) return;', '$& this.nextTicket += 1;'],

@@ -207,7 +207,7 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
     ['Constant'],
     ['simulate', '--runs', '5', '--depth', '2'],
   ])(
-    'is incomplete until the printed option accepts it, and is never called a proof (%s %s)',
+    'is incomplete until the printed option accepts it, and is never called exhaustive (%s %s)',
     async (name, ...flags) => {
       const open = await checkOld(name, ...flags);
       expect([open.code, open.out]).toEqual([

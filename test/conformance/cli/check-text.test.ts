@@ -104,7 +104,7 @@ describe('text output', () => {
     expect(out).toMatch(/^Never taken +Never$/m);
   });
 
-  it('`check` says that a liveness property is not proved if the CONSTRAINT excludes every fair behaviour', async () => {
+  it('`check` says that a liveness property is not checked if the CONSTRAINT excludes every fair behaviour', async () => {
     const body =
       "Init == x = 0\nNext == x' = x + 1\nSpec == Init /\\ [][Next]_x /\\ WF_x(Next)\nAgain == []<>(x = 0)\nFew == x < 4\n";
     folder.write(

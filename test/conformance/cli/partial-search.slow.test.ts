@@ -120,7 +120,7 @@ it.each([
   '[duration |-> n].duration >= 0',
   'TLCGet("stats").generated >= 0',
   'TLCSet("exit", FALSE)',
-])('the guard %s does not prevent a proof', async (guard) => {
+])('the guard %s does not prevent an exhaustive search', async (guard) => {
   writeCounter(guard);
   const [terminal, junit] = await checkOutputs();
   expect(terminal).toMatch(FULL_CLAIM);

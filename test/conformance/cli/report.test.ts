@@ -33,7 +33,7 @@ function shown(html: string): string {
     .replace(/\s+/g, ' ');
 }
 
-test('the HTML report of check shows what was proved, the coverage gaps and the number of states per depth', async () => {
+test('the HTML report of check shows what was checked, the coverage gaps and the number of states per depth', async () => {
   folder.write(COUNTER);
   const { code, out } = await folder.run(['check', 'Up.tla', '--report', 'made/for/it']);
   expect(code).toBe(0);

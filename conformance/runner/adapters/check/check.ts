@@ -1,8 +1,8 @@
 /**
  * Checks one model of a stateful system. The binding and the code decide the method:
  *
- * - A system that may be proved gets a search of all its states (proof.ts). So do other programs,
- *   nodes of a network, and systems with `copy`, whose calls never overlap.
+ * - A system that can be checked exhaustively gets a search of all its states (exhaustive.ts). So
+ *   do other programs, nodes of a network, and systems with `copy`, whose calls never overlap.
  * - Code that is async or uses the clock can only be tested, and gets test sequences
  *   (sequences/stage.ts). Only running the code shows that. So a few random calls come first, and a
  *   search is given up if it shows that later.
@@ -24,8 +24,8 @@ import { type Description, LiveModel, NeedsSequences } from '../model/model.ts';
 import { RACES } from '../pending-work/deferred.ts';
 import { SequenceStage, type StageOptions, type StageResult } from '../sequences/stage.ts';
 import { bindingNotes } from './binding-notes.ts';
+import { ExhaustiveSearch } from './exhaustive.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
-import { Proof } from './proof.ts';
 import { reasonsOf, summarized, unlessShort, unusedHandlers, withNotes } from './summary.ts';
 import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from './uncalled.ts';
 
@@ -119,7 +119,7 @@ class Check {
   private *firstStage(description: Description): Coroutine<Checked> {
     const { program, options } = this;
     const isWalk = options.walks !== undefined;
-    const proof = new Proof(
+    const exhaustive = new ExhaustiveSearch(
       program,
       { ...this.binding, live: description },
       {
@@ -133,14 +133,14 @@ class Check {
       },
     );
     for (;;) {
-      const live = proof.newModel();
+      const live = exhaustive.newModel();
       const { driver } = live.graph.options;
       try {
         requireDeviations(live);
         if (description.allowsSequences && driver.sequenceDriver !== undefined)
           yield* driver.sequenceDriver.probe();
         if (live.needsSequences) return yield* this.runSequences(description, driver);
-        const result = yield* proof.attempt(live);
+        const result = yield* exhaustive.attempt(live);
         if (result !== undefined)
           return yield* this.concluded(live, unlessShort(result, unusedHandlers(live)));
       } catch (error) {

@@ -11,7 +11,7 @@ export const KEY_IS_WRONG =
 const ONLY_SEQUENCES =
   'the code ran only in test sequences, so a bug that needs a rare history may be missed';
 
-/** The reasons why a check is no proof. */
+/** The reasons why a check is not exhaustive. */
 export function reasonsOf(live: LiveModel): readonly string[] {
   const { graph, description, uncompared } = live;
   const { driver } = graph.options;

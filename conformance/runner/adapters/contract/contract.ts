@@ -140,8 +140,8 @@ export interface TakenStep extends Tried {
 /** A driver that keeps one system, and needs no keys. */
 export interface SequenceDriver {
   /**
-   * True if no proof is possible, so that test sequences replace the search. A few random calls may
-   * not have shown that yet.
+   * True if no exhaustive search is possible, so that test sequences replace the search. A few
+   * random calls may not have shown that yet.
    */
   readonly needsSequences: boolean;
   /** The types of the actions that advance the time. */
@@ -178,7 +178,10 @@ export interface Driver {
   readonly unawaited?: readonly Unchecked[];
   /** True once the code has left something to run later, so that calls could overlap. */
   readonly isAsync?: boolean;
-  /** True once the code has been async or has used the clock, so that no proof is possible. */
+  /**
+   * True once the code has been async or has used the clock, so that no exhaustive search is
+   * possible.
+   */
   readonly isUnprovable?: boolean;
   /** Helps to read a difference. Each line is a remark of its own. */
   readonly note?: string | undefined;

@@ -693,7 +693,7 @@ export class InProcess implements Driver, SequenceDriver {
     if (typeof state === 'string') return digest(state) + pending;
     const isQuick = isUnprovable && !isOwn && instance.around.world.node === '';
     const { key, unseen } = keyOrError(() => structuralKey(state, this.unwrap, isQuick));
-    // Naming one function or promise would suggest that a proof is within reach.
+    // Naming one function or promise would suggest that an exhaustive search is within reach.
     if (isUnprovable) this.unproved ??= unseen && 'the key cannot see all of the state';
     this.unproved ??=
       unseen &&

@@ -136,7 +136,7 @@ export interface ModelOptions {
    * variables.
    */
   readonly isRecorded?: boolean;
-  /** Makes `prepare` throw `NeedsSequences` once no proof is possible. */
+  /** Makes `prepare` throw `NeedsSequences` once no exhaustive search is possible. */
   readonly yieldsToSequences?: boolean;
 }
 
@@ -330,7 +330,7 @@ export class LiveModel implements Running<number, Edge> {
 
   /**
    * The most keys to explore for each state of the specification. JavaScript code gets a limit
-   * once no proof is possible.
+   * once no exhaustive search is possible.
    */
   get variants(): number | undefined {
     const { variants, network } = this.description;

@@ -241,8 +241,8 @@ export class Tracker {
       this.hasGivenUp ||=
         open.length > 0 && (late.length > MAX_CALLBACKS || performance.now() > deadline);
     } while (!this.hasGivenUp && open.some((resource) => turn < turns || endsSoon(resource)));
-    // Even I/O that has ended by now prevents a proof, because the next action could have started
-    // before it.
+    // Even I/O that has ended by now prevents an exhaustive search, because the next action could
+    // have started before it.
     const outlived =
       open.find(isSocket) ?? open[0] ?? late.find(({ type }) => type !== 'Immediate');
     if (outlived !== undefined && work.stepper?.isBusy !== true) this.leave(outlived, open, work);

@@ -21,7 +21,8 @@ export const engineTasks: Replacements = new Replacements(() => {
     const result = real(...args);
     if (typeof result !== 'object' || result === null || !('value' in result)) return result;
     const [, , , timeout] = args;
-    // With a virtual clock, a call may wait for a later action, and async code is never proved.
+    // With a virtual clock, a call may wait for a later action, and async code is never checked
+    // exhaustively.
     if (hasVirtualClock() && !Number.isFinite(timeout)) return result;
     return { ...result, value: announced('Atomics.waitAsync', result.value) };
   });

@@ -5,8 +5,8 @@
  * busy. Synchronous cryptography creates the same resource as asynchronous cryptography, and a zlib
  * stream keeps one resource for all of its writes. Node has no public API for the difference, so
  * this file, and no other, uses private members of resources. If a member is missing, the resource
- * counts as pending, which prevents a proof. `self-test.ts` tries the members on the running Node,
- * except a Blob's `pull`: without that one, the Blob's file requests stay pending.
+ * counts as pending, which prevents an exhaustive search. `self-test.ts` tries the members on the
+ * running Node, except a Blob's `pull`: without that one, the Blob's file requests stay pending.
  *
  * The public alternatives do not suffice. Wrappers around Node's functions miss a function that a
  * module kept when it loaded. The `destroy` hook would show a cleared timer, but not its delay, and

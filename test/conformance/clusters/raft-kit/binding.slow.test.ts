@@ -14,7 +14,7 @@ const FORGETS_LOG = { 'log: [] };': 'log: [] }; this.disk.log = [];' };
 const run = async (schedule: string, options: Options = {}, edits: Edits = {}) =>
   expectLockstep(bindingOf(edits, options), { schedule });
 
-it('a passing schedule counts as tested, not proved', async () => {
+it('a passing schedule counts as tested, not exhaustive', async () => {
   expect(await run(`${ELECTION}; heal`)).toMatchObject({
     proved: false,
     claim: expect.stringContaining('progress after the faults, in 1 schedule'),

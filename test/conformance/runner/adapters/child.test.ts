@@ -40,7 +40,7 @@ async function expectEnded(mode: string) {
   await expect.poll(() => isAlive(Number(folder.read(`${mode}.pid`)))).toBe(false);
 }
 
-test('a correct external program gets the verdict "tested", not "proved", if it gives the checker no fingerprint of its state', async () => {
+test('a correct external program gets the verdict "tested", not "exhaustive", if it gives the checker no fingerprint of its state', async () => {
   expect((await run('noisy')).claim).toMatch(/^TESTED .* the binding has no `key`/);
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Checked every/);
   await expectEnded('keyed');

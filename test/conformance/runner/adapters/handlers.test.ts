@@ -148,7 +148,7 @@ test.each<[string, object, () => unknown]>([
     { view: new (class extends DataView<ArrayBuffer> {})(new ArrayBuffer(1)) },
     () => {},
   ],
-])('code that %s gets no proof', async (_, fields, effect) => {
+])('code that %s is only tested', async (_, fields, effect) => {
   const { claim } = await check<Counter>(folder, {
     spec: counter.spec,
     create: () => Object.assign(new Counter(), fields),
@@ -214,7 +214,7 @@ test('async handlers are checked for races by default', async () => {
   });
 });
 
-test('async handlers get no proof if `copy` prevents races', async () => {
+test('async handlers are only tested if `copy` prevents races', async () => {
   const { claim } = await check(folder, {
     ...number,
     spec: 'Turn.tla',

@@ -200,7 +200,7 @@ test.each<[string, (world: World) => Counter]>([
   expect(claim).toMatch(/^TESTED/);
 });
 
-test("code that only reads outer variables and calls Node's assert is proved", async () => {
+test("code that only reads outer variables and calls Node's assert is checked exhaustively", async () => {
   const { claim } = await check(folder, {
     ...counter,
     create: () => calling(() => assert(total >= 0)),

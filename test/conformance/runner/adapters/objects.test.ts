@@ -6,7 +6,7 @@ import { both, Counter, check, counter, module, project, step } from './support.
 const folder = project();
 
 describe('a class with state', () => {
-  test('a class that matches its specification is reported as proved, with the list of compared variables', async () => {
+  test('a class that matches its specification is reported as exhaustively checked, with the list of compared variables', async () => {
     const { claim, result } = await check(folder, counter);
     expect(claim).toContain(
       'IDENTICAL Checked every state within these bounds: specification and code take the same steps. Model: Counter/default.',
@@ -174,7 +174,7 @@ describe('hidden state', () => {
     },
   );
 
-  test('an object that stores a function in a field is "tested", not "proved", unless the user fingerprints its state', async () => {
+  test('an object that stores a function in a field is "tested", not "exhaustive", unless the user fingerprints its state', async () => {
     const create = () => Object.assign(new Counter(), { log: () => {} });
     const { claim, result } = await check(folder, { ...counter, create });
     expect(claim).toMatch(/^TESTED .* the field log is a function/);
@@ -402,7 +402,7 @@ test('steps that are reported without `refines` give an error that names only th
   );
 });
 
-test('conformance counts as tested, not proved, if reading the variables of the object under test modifies that object', async () => {
+test('conformance counts as tested, not exhaustive, if reading the variables of the object under test modifies that object', async () => {
   const { claim } = await check(folder, {
     ...counter,
     read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }),

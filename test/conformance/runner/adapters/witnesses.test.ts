@@ -48,7 +48,7 @@ describe.each([
   'Drop(t) == Remove(t)\nNext == \\E u \\in open : Drop(u)',
   'Drop(t) == Remove(t)\nStep == \\E u \\in open : Drop(<<u>>[1])\nNext == Step',
 ])('%s', (next) => {
-  test('if a TLA+ action removes some element t from a set, code that is given t and removes it is proved to conform', async () => {
+  test('if a TLA+ action removes some element t from a set, code that is given t and removes it conforms in every state', async () => {
     expect((await checked(next, right)).claim).toMatch(/^IDENTICAL Checked every/);
   });
 

@@ -223,7 +223,7 @@ const arrivalsIn = ({ divergence }: LockstepResult) =>
 /** Iterates like the faulty code, but ignores the order. */
 const never = (order: readonly number[]) => sorted(order)[0] !== 1;
 
-test('a bug in one order of any collection is found with its path, and the same code without the bug is proved', () => {
+test('a bug in one order of any collection is found with its path, and the same code without the bug is checked exhaustively', () => {
   const desks = fc.record({
     kind: fc.constantFrom(...(Object.keys(KINDS) as (keyof typeof KINDS)[])),
     nesting: fc.array(fc.constantFrom(...Object.keys(NESTINGS)), { maxLength: 3 }),
@@ -262,7 +262,7 @@ test('every order of six elements is tried, so the search assumes nothing about 
 });
 
 describe('a collection with too many orders', () => {
-  test('is proved without trying them all, and the proof says so', () => {
+  test('passes without trying them all, and the verdict says so', () => {
     const { complete, states, sameness, assumed } = check({ size: 12, isBad: never });
     expect([complete, states]).toEqual([true, 2 ** 12 + 1]);
     expect(sameness?.forms).toBeLessThan(6 * 2 ** 12);
@@ -279,7 +279,7 @@ describe('a collection with too many orders', () => {
   });
 });
 
-test('code that may depend on the order is proved only if every order was tried', () => {
+test('code that may depend on the order is checked exhaustively only if every order was tried', () => {
   const free = (size: number) => check({ size, isFree: true, isBad: (order) => order[0] === 2 });
   expect(free(4)).toMatchObject({ complete: true, states: 18, sameness: { formMatters: true } });
   expect(free(9)).toMatchObject({

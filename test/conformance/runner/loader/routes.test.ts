@@ -161,7 +161,7 @@ test("the verdict follows the tsconfig.json in the code's folder, even with --ca
 });
 
 test.each(['esnext', 'commonjs'])(
-  'state behind a re-export prevents a proof (module %s)',
+  'state behind a re-export prevents an exhaustive search (module %s)',
   (module) => {
     const folder = project({
       ...COUNTER,

@@ -90,7 +90,7 @@ describe('a reducer whose events are new objects in each state', () => {
 });
 
 describe('a function for each action', () => {
-  test('is proved identical, whether it refuses with its input or with undefined', async () => {
+  test('is identical in every state, whether it refuses with its input or with undefined', async () => {
     const { claim, result } = await check(folder, lock());
     expect(claim).toMatch(/^IDENTICAL Checked every/);
     expect([result.states, result.transitions]).toEqual([16, 30]);
@@ -152,7 +152,7 @@ describe('a function for each action', () => {
 });
 
 describe('a reducer whose event takes several steps', () => {
-  test('is proved to refine the specification, with the assumption stated', async () => {
+  test('refines the specification in every state, with the assumption stated', async () => {
     const { claim, result } = await check(folder, ship());
     expect(claim).toMatch(/^REFINES Checked every.*may stand for any step/);
     expect(result.sequences?.map(({ steps }) => steps.join(' '))).toEqual(

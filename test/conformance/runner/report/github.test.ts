@@ -44,8 +44,8 @@ function commands(text: string): readonly Command[] {
 
 describe('workflow commands', () => {
   it('a passing run prints one GitHub notice that states what was verified', () => {
-    expect(github(run([passed('A', 'one')], { verdict: passWith('Proved: 100% of it.') }))).toBe(
-      '::notice title=lockstep check::OK Proved: 100%25 of it.\n',
+    expect(github(run([passed('A', 'one')], { verdict: passWith('Checked: 100% of it.') }))).toBe(
+      '::notice title=lockstep check::OK Checked: 100%25 of it.\n',
     );
   });
 

@@ -16,7 +16,7 @@ import {
 
 const DIFFERENCE = finding('DIVERGENT', 'divergence', 'They differ.');
 const FAILED = judge([DIFFERENCE]);
-const PROOF = { outcome: 'exhaustive', label: 'OK', summary: 'Proved.' } as const;
+const EXHAUSTIVE = { outcome: 'exhaustive', label: 'OK', summary: 'Checked.' } as const;
 
 const untaken = (name: string, accepted: string[] = [], syntax: 'binding' | 'json' = 'binding') =>
   gap('untaken', name, `${name} was never taken`, {
@@ -40,7 +40,7 @@ test.each([
     20,
   ],
 ])('%s decides the label and the exit code', (_, notes, label, exitCode) => {
-  expect(judge(notes, PROOF)).toMatchObject({ label, exitCode });
+  expect(judge(notes, EXHAUSTIVE)).toMatchObject({ label, exitCode });
 });
 
 test('a check without a claim does not pass', () => {
@@ -48,11 +48,11 @@ test('a check without a claim does not pass', () => {
 });
 
 test('the line to add keeps what is accepted already, even in a quiet run', () => {
-  const verdict = judge([untaken('B', ['A']), untaken("it's", ['A'])], PROOF);
+  const verdict = judge([untaken('B', ['A']), untaken("it's", ['A'])], EXHAUSTIVE);
   expect(verdictText(verdict, { quiet: true })).toContain(
     `accept: { untaken: ['A', 'B', "it's"] },`,
   );
-  expect(verdictFields(judge([untaken('B', [], 'json')], PROOF)).gaps).toEqual([
+  expect(verdictFields(judge([untaken('B', [], 'json')], EXHAUSTIVE)).gaps).toEqual([
     {
       kind: 'untaken',
       name: 'B',
@@ -72,7 +72,12 @@ test.each([true, 'all', ['A'], { untaken: true }, { untaken: '*' }, { taken: ['A
 );
 
 test('of several runs, a finding outranks an error, and an error outranks a gap', () => {
-  const runs = [judge([], PROOF), judge([untaken('A')], PROOF), errorVerdict('e', 151), FAILED];
+  const runs = [
+    judge([], EXHAUSTIVE),
+    judge([untaken('A')], EXHAUSTIVE),
+    errorVerdict('e', 151),
+    FAILED,
+  ];
   expect([1, 2, 3, 4].map((n) => combinedVerdict(runs.slice(0, n)).exitCode)).toEqual([
     0, 21, 151, 20,
   ]);
@@ -101,7 +106,7 @@ test("a user's text cannot lengthen the last line, forge a line or get lost", ()
 });
 
 test('a change in one of several reviews stays in the last line', () => {
-  const passed = (label: string): Verdict => judge([], { ...PROOF, label });
+  const passed = (label: string): Verdict => judge([], { ...EXHAUSTIVE, label });
   const reviews = [passed('UNCHANGED'), passed('CHANGED')];
   expect(combinedVerdict(reviews).label).toBe('CHANGED');
   expect(combinedVerdict([...reviews, FAILED]).label).toBe('DIVERGENT');
@@ -112,7 +117,7 @@ test('a long fact keeps its words, and fits the terminal or else 100 columns', (
   fc.assert(
     fc.property(words, fc.integer({ min: 30, max: 200 }), (all, reading) => {
       const facts = [{ label: 'Limits', items: [all.join(' ')] }];
-      const text = verdictText(judge(facts, { ...PROOF, summary: 'Done.' }), { reading });
+      const text = verdictText(judge(facts, { ...EXHAUSTIVE, summary: 'Done.' }), { reading });
       expect(text.split(/\s+/)).toEqual(['Limits', ...all, 'OK', 'Done.']);
       for (const line of text.split('\n'))
         expect(line.length).toBeLessThanOrEqual(Math.min(reading, 100));

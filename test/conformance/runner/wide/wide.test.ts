@@ -34,7 +34,7 @@ const AT_MOST_THREE: Bugs = { isMajority: (count, of) => 2 * count > Math.min(of
 const AS_TEXT: Bugs = { isCurrent: (m, s) => String(m.round) >= String(s.round) };
 
 describe('long random walks', () => {
-  test('the verdict separates the proved from the tested, and gives the sizes', async () => {
+  test('the verdict separates the exhaustive search from the test, and gives the sizes', async () => {
     const { claim, proved } = await expectLockstep(mail({}, { models: [model()] }), { root });
     expect(claim).toMatch(
       /^IDENTICAL Checked every .* Compared: mail\/default: .* Tested: mail\/wide: \d+ states of 3 long random walks/,
@@ -61,7 +61,7 @@ describe('long random walks', () => {
     },
   );
 
-  test("a test's seed applies to the property-based tests, and the others are still proved", async () => {
+  test("a test's seed applies to the property-based tests, and the others are still checked exhaustively", async () => {
     const { claim } = await expectLockstep(mail({}, { models: [model()] }), { root, seed: 7 });
     expect(claim).toMatch(/^IDENTICAL Checked every .*\(seed 7\)/);
   });

@@ -49,7 +49,7 @@ const right = (n: number, m: number) => n + m;
 const swapped = (n: number, m: number) => 3 - n + m;
 const named = (n: number, m: number) => ({ n, m });
 
-test('calls whose fields name their choices are proved without a gap', async () => {
+test('calls whose fields name their choices are checked exhaustively without a gap', async () => {
   const { proved, gaps } = await check(named, right);
   expect([proved, gaps]).toEqual([true, undefined]);
 });

@@ -34,7 +34,7 @@ describe('default walks', () => {
   const check = (models: readonly BoundModel[], plant?: Plant) =>
     expectLockstep({ ...toyBinding(plant), models, accept }, { root });
 
-  test('`lockstep conform` says "proved" after an exhaustive search, but only "tested" after random walks', async () => {
+  test('`lockstep conform` says "exhaustive" after an exhaustive search, but only "tested" after random walks', async () => {
     const { claim } = await check([...toyBinding().models, walked()]);
     expect(claim).toMatch(
       /^TESTED .* 1 model checked exhaustively .* toy\/default: all 144 reachable states and 768 transitions\. Tested: toy\/w: 5 random walks/,

@@ -82,7 +82,7 @@ test.each<[string, string, number, boolean, RegExp]>([
   },
 );
 
-test('a proof names the sampled orders in text, JSON and JUnit, also from the cache and after a merge', () => {
+test('an exhaustive verdict names the sampled orders in text, JSON and JUnit, also from the cache and after a merge', () => {
   const project = desk(LEAST, 9, false);
   const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
   const out = (...args: readonly string[]) =>

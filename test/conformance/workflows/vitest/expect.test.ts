@@ -66,7 +66,7 @@ async function messageOf(run: Promise<unknown>): Promise<string> {
   throw new Error('it passed');
 }
 
-test('a passing expectLockstep returns the numbers of states and transitions, and a sentence that says what was proved', async () => {
+test('a passing expectLockstep returns the numbers of states and transitions, and a sentence that says what was checked', async () => {
   const found = await expectLockstep(counter, { root, coverage: 'guards' });
   expect(found).toMatchObject({ states: 11, transitions: 28 });
   expect(found.claim).toContain('Limit = 10');

@@ -1,5 +1,5 @@
 /**
- * Searches all states of a stateful system, which can give a proof.
+ * Searches all states of a stateful system.
  *
  * The search cannot look inside the system. It takes two states for one if their keys are equal,
  * and joins a path from steps that ran on different systems. A key that misses some state could
@@ -9,7 +9,7 @@
  * 2. After a difference, confirm it: one new system must take the whole path.
  * 3. After a pass, test the key: other paths to the same states must behave as recorded.
  * 4. If either stage has found a path whose states were merged wrongly, try again, and keep the
- *    states of that path apart from all others. The result is then no proof.
+ *    states of that path apart from all others. The result is then not exhaustive.
  *
  * The search is given up for test sequences as soon as the code turns out to be async, or to use
  * the clock.
@@ -30,7 +30,8 @@ import { VARIANTS } from '../model/merge.ts';
 import { LiveModel, type ModelOptions, NeedsSequences } from '../model/model.ts';
 import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 
-export interface ProofOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth' | 'onWarning'> {
+export interface ExhaustiveOptions
+  extends Pick<ModelOptions, 'root' | 'detectsGrowth' | 'onWarning'> {
   /** True for random walks, which see only a part of the graph. */
   readonly isWalk: boolean;
   search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
@@ -46,16 +47,16 @@ const MAX_SEARCHES = 8;
  */
 const MAX_AUDITS = 3;
 
-export class Proof {
+export class ExhaustiveSearch {
   private readonly program: Program;
-  private readonly options: ProofOptions;
+  private readonly options: ExhaustiveOptions;
   private binding: LiveBinding;
   /** The paths on which earlier attempts had merged states that differ. */
   private apart: readonly Route[] = [];
   private audits = 0;
   private isSplit = false;
 
-  constructor(program: Program, binding: LiveBinding, options: ProofOptions) {
+  constructor(program: Program, binding: LiveBinding, options: ExhaustiveOptions) {
     this.program = program;
     this.binding = binding;
     this.options = options;
@@ -81,8 +82,8 @@ export class Proof {
       this.apart = [...this.apart, surprise];
     } catch (error) {
       const { binding } = this;
-      // If the key could not have given a proof anyway, a limit on the variants does not weaken the
-      // verdict.
+      // If the key could not have made the search exhaustive anyway, a limit on the variants does
+      // not weaken the verdict.
       const mayLimit = !this.hasNetwork && live.graph.options.driver.isKeyPartial;
       if (!(error instanceof UnusableKey && mayLimit)) throw error;
       this.binding = { ...binding, live: { ...binding.live, variants: VARIANTS } };
