@@ -3,8 +3,8 @@
  * fields, so it can be updated incrementally: a step rehashes only the fields that it changes. The
  * fingerprints of nested objects are cached by identity.
  *
- * The key covers the data. The form covers what else code can see in equal data, above all the
- * order of sets, maps and fields.
+ * The key covers the data. The other fingerprint, called the order, covers what else code can see
+ * in equal data, above all the order of sets, maps and fields.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
@@ -54,18 +54,18 @@ class Path {
 /** The number of nested objects whose fingerprints are cached. */
 const CACHE_SIZE = 1 << 17;
 
-/** A fingerprint: the key and the form, each as two 32-bit sums. */
+/** A fingerprint: the key and the order, each as two 32-bit sums. */
 export interface CodeKey {
   readonly keyA: number;
   readonly keyB: number;
-  readonly formA: number;
-  readonly formB: number;
+  readonly orderA: number;
+  readonly orderB: number;
 }
 
-/** A fingerprint without the form. */
+/** A fingerprint without the order. */
 export type DataKey = Pick<CodeKey, 'keyA' | 'keyB'>;
 
-const EMPTY: CodeKey = { keyA: 0, keyB: 0, formA: 0, formB: 0 };
+const EMPTY: CodeKey = { keyA: 0, keyB: 0, orderA: 0, orderB: 0 };
 
 /** Type tags, so that values such as the number 1.5 and the string "1.5" get different hashes. */
 const KIND = {
@@ -98,9 +98,12 @@ export class CodeHash {
   private caches = true;
   private a = 0;
   private b = 0;
-  private formA = 0;
-  private formB = 0;
-  /** Numbers the objects that contain more than their key covers. Each has a form of its own. */
+  private orderA = 0;
+  private orderB = 0;
+  /**
+   * Numbers the objects that contain more than their key covers. Each counts as an order of its
+   * own.
+   */
   private readonly opaque: WeakMap<object, number> = new WeakMap();
   private opaqueCount = 0;
 
@@ -114,18 +117,18 @@ export class CodeHash {
     return this.sums();
   }
 
-  private start({ keyA, keyB, formA, formB }: CodeKey): void {
+  private start({ keyA, keyB, orderA, orderB }: CodeKey): void {
     this.a = keyA;
     this.b = keyB;
-    this.formA = formA;
-    this.formB = formB;
+    this.orderA = orderA;
+    this.orderB = orderB;
   }
 
   private sums(): CodeKey {
-    return { keyA: this.a, keyB: this.b, formA: this.formA, formB: this.formB };
+    return { keyA: this.a, keyB: this.b, orderA: this.orderA, orderB: this.orderB };
   }
 
-  /** The key of a state as a string. It ignores the form. */
+  /** The key of a state as a string. It ignores the order. */
   keyOf(state: unknown): string {
     const { keyA, keyB } = this.of(state);
     return `${keyA},${keyB}`;
@@ -203,7 +206,7 @@ export class CodeHash {
       this.contents.set(x, key);
     }
     this.put(path, KIND.item, key.keyA, key.keyB, sign);
-    this.form(path, key.formA, key.formB, sign);
+    this.addToOrder(path, key.orderA, key.orderB, sign);
   }
 
   /** Computes the fingerprint of a nested value without disturbing the running sums. */
@@ -222,7 +225,7 @@ export class CodeHash {
       case 'boolean':
         return this.leaf(path, x ? KIND.true : KIND.false, 0, sign);
       case 'number':
-        if (Object.is(x, -0)) this.form(path, KIND.number, KIND.number, sign);
+        if (Object.is(x, -0)) this.addToOrder(path, KIND.number, KIND.number, sign);
         return Number.isInteger(x) && Math.abs(x) < 2 ** 31
           ? this.leaf(path, KIND.integer, x, sign)
           : this.text(path, KIND.number, String(x), sign);
@@ -245,7 +248,7 @@ export class CodeHash {
       for (let i = 0; i < x.length; i++) {
         this.item(path.item(i), x[i], sign);
         if (x[i] === undefined && !(i in x))
-          this.form(path.item(i), KIND.missing, KIND.missing, sign);
+          this.addToOrder(path.item(i), KIND.missing, KIND.missing, sign);
       }
       // Listing the keys of every array would be slow, so further properties are left to the sample
       // of copies.
@@ -262,30 +265,33 @@ export class CodeHash {
         n += 1;
         const field = path.field(name);
         this.item(field, fields[name], sign);
-        this.form(field, n << 8, n << 8, sign);
+        this.addToOrder(field, n << 8, n << 8, sign);
       }
       this.leaf(path, KIND.object, n, sign);
-      if (prototype === null) this.form(path, KIND.null, KIND.null, sign);
+      if (prototype === null) this.addToOrder(path, KIND.null, KIND.null, sign);
       isOpaque = hasMoreKeys(x, n);
     } else throw usageError('A state of the code contains a class instance, which is not data');
     if (!isOpaque) return;
     const number = getOrCompute(this.opaque, x, () => --this.opaqueCount);
-    this.form(path, number, number, sign);
+    this.addToOrder(path, number, number, sign);
   }
 
-  /** Hashes a map or set. The entries' keys are summed, so only the form depends on their order. */
+  /**
+   * Hashes a map or set. The entries' keys are summed, so only the second fingerprint depends on
+   * their order.
+   */
   private entries(path: Path, kind: Kind, entries: readonly unknown[], sign: 1 | -1): void {
     this.leaf(path, kind, entries.length, sign);
     entries.forEach((entry, i) => {
-      const { keyA, keyB, formA, formB } = this.nestedKey(entry);
+      const { keyA, keyB, orderA, orderB } = this.nestedKey(entry);
       this.put(path, kind, keyA, keyB, sign);
-      this.form(path.item(i), mix(keyA, formA), mix(keyB, formB), sign);
+      this.addToOrder(path.item(i), mix(keyA, orderA), mix(keyB, orderB), sign);
     });
   }
 
-  private form(path: Path, a: number, b: number, sign: 1 | -1): void {
-    this.formA = (this.formA + sign * mix(path.a, a)) | 0;
-    this.formB = (this.formB + sign * mix(path.b, b)) | 0;
+  private addToOrder(path: Path, a: number, b: number, sign: 1 | -1): void {
+    this.orderA = (this.orderA + sign * mix(path.a, a)) | 0;
+    this.orderB = (this.orderB + sign * mix(path.b, b)) | 0;
   }
 
   private leaf(path: Path, kind: Kind, n: number, sign: 1 | -1): void {

@@ -72,7 +72,7 @@ const PROGRESS_EVERY = 512;
 const LOOKAHEAD = 256;
 
 /** Hints for a difference in a state that is equal to an earlier one. */
-const OF_FORM =
+const OF_ORDER =
   ' (the sides agree in an equal state, so look for a dependence on the order of a set, a map or object keys, or on a hidden field)';
 const OF_COPY =
   ' (the sides agree in an equal state, so look for a dependence on the identity of an object, or on an outer variable)';
@@ -196,7 +196,7 @@ class Exhaustive<S, A extends Tagged> {
       sides.purity.verify(pair);
       const found = divergenceAfter(sides, pair, this.pairsTo(number), comparison);
       return isRepeat
-        ? { ...found, message: `${found.message}${kind === 'copy' ? OF_COPY : OF_FORM}` }
+        ? { ...found, message: `${found.message}${kind === 'copy' ? OF_COPY : OF_ORDER}` }
         : found;
     }
     const { successors } = comparison;

@@ -17,15 +17,15 @@ export class Pair<S> implements SpecState, CodeKey {
   readonly fpB: number;
   readonly keyA: number;
   readonly keyB: number;
-  readonly formA: number;
-  readonly formB: number;
+  readonly orderA: number;
+  readonly orderB: number;
   private readonly of: PartCombiner;
 
   constructor(
     of: PartCombiner,
     state: S,
     parts: readonly PartValue[],
-    { keyA, keyB, formA, formB }: CodeKey,
+    { keyA, keyB, orderA, orderB }: CodeKey,
   ) {
     this.of = of;
     this.state = state;
@@ -34,8 +34,8 @@ export class Pair<S> implements SpecState, CodeKey {
     this.fpB = of.fpB(parts);
     this.keyA = keyA;
     this.keyB = keyB;
-    this.formA = formA;
-    this.formB = formB;
+    this.orderA = orderA;
+    this.orderB = orderB;
   }
 
   get values(): readonly TlaValue[] {

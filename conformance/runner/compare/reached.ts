@@ -1,5 +1,5 @@
 /**
- * Keys and forms: decides which states of the code a breadth-first search expands.
+ * Keys and iteration orders: decides which states of the code a breadth-first search expands.
  *
  * A search ends only because it skips states that it has seen. But code can tell equal data apart:
  *
@@ -9,25 +9,25 @@
  * Both are the TLA+ set {a, b}, yet code that takes the first element may be wrong in only one of
  * them. Counting every order as a state would give a set of 12 elements over a billion states. So a
  * pure state has two fingerprints (code-hash.ts). Its key covers all its data, including fields
- * that the specification does not see. Its form covers the order of sets, maps and fields, and
- * details such as `-0`. The search counts keys, and expands:
+ * that the specification does not see. Its iteration order covers the order of sets, maps and
+ * fields, and also details such as `-0`. The search counts keys, and expands:
  *
  * - the first state with each key;
- * - every other form that the code produces, up to `ALL_FORMS`. After that, each key still gets
- *   `FORMS_PER_KEY` further forms, and the rest are sampled;
- * - a sample of copies, which have a known key and form. They test what neither fingerprint covers,
- *   such as the identity of an object or an outer variable.
+ * - every other order that the code produces, up to `ALL_ORDERS`. After that, each key still gets
+ *   `ORDERS_PER_KEY` further orders, and the rest are sampled;
+ * - a sample of copies, which have a known key and order. They test what neither fingerprint
+ *   covers, such as the identity of an object or an outer variable.
  *
  * Each entry is compared with the specification, and its successors are offered in turn, so an
  * order is carried to the step that depends on it. `differs` also compares the entry's steps with
  * those of the earlier entry that it should behave like.
  *
  * Invariant: a complete search has expanded every key that it reached, and `Sameness` records what
- * it left out. `hasAllForms` becomes false as soon as one form is dropped. The verdict then states
- * that assumption (`assumedBy`), or is only a test if a form has mattered (`doubtBy`). A copy that
- * takes other steps makes the search invalid (`invalidBy`).
+ * it left out. `hasAllForms` becomes false as soon as one order is dropped. The verdict then states
+ * that assumption (`assumedBy`), or is only a test if an order has mattered (`doubtBy`). A copy
+ * that takes other steps makes the search invalid (`invalidBy`).
  *
- * Stateful systems have no forms, because their default key includes the order
+ * Stateful systems need no second fingerprint, because their default key includes the order
  * (adapters/keys/key.ts).
  *
  * Tests: test/conformance/runner/compare/sameness.test.ts plants bugs that show only in one order,
@@ -44,10 +44,10 @@ export type Keyed = SpecState & Partial<CodeKey> & { readonly state?: unknown };
 export interface Entry<N> {
   readonly node: N;
   /**
-   * `first` is the first object with its key. `mirror` and `form` have a new form, and `copy` has a
-   * known key and form.
+   * `first` is the first object with its key. `mirror` and `order` have a new order, and `copy` has
+   * a known key and order.
    */
-  readonly kind: 'first' | 'mirror' | 'form' | 'copy';
+  readonly kind: 'first' | 'mirror' | 'order' | 'copy';
   /** The number of the entry that must behave like this one. */
   readonly like: number;
   readonly parent: number;
@@ -59,28 +59,28 @@ export interface Entry<N> {
 
 /** How far a search has tested that equal states of pure code behave alike. */
 export interface Sameness {
-  /** The number of states that were expanded in a further form. */
+  /** The number of states that were expanded in a further order. */
   readonly forms: number;
-  /** False if some reachable forms were not expanded. */
+  /** False if some reachable orders were not expanded. */
   readonly hasAllForms: boolean;
-  /** The number of states that were expanded again as another object with the same form. */
+  /** The number of states that were expanded again as another object with the same order. */
   readonly copies: number;
-  /** True if two forms of a state took different steps. */
+  /** True if two orders of a state took different steps. */
   readonly formMatters: boolean;
   /** True if a copy of a state took different steps. */
   readonly copyDiffers: boolean;
 }
 
 /**
- * All forms are expanded while there are at most this many in one level, and in all levels. That
+ * All orders are expanded while there are at most this many in one level, and in all levels. That
  * covers the orders of seven elements.
  */
-const ALL_FORMS = { level: 8192, total: 60_000 } as const;
-/** Otherwise each level spends a twelfth of what is left of this budget on random forms. */
-const SAMPLED_FORMS = 16_384;
-/** Beyond the budget, every key still gets this many further forms. */
-const FORMS_PER_KEY = 2;
-/** With this many forms waiting, a key may add only one more, because they take memory. */
+const ALL_ORDERS = { level: 8192, total: 60_000 } as const;
+/** Otherwise each level spends a twelfth of what is left of this budget on random orders. */
+const SAMPLED_ORDERS = 16_384;
+/** Beyond the budget, every key still gets this many further orders. */
+const ORDERS_PER_KEY = 2;
+/** With this many orders waiting, a key may add only one more, because they take memory. */
 const MAX_WAITING = 1 << 15;
 /**
  * Each level spends an eighth of what is left of this budget on copies, and adds one copy for every
@@ -99,14 +99,14 @@ const STATES_PER_COPY = 128;
 const LAST_COPIES = 8;
 
 /**
- * The words that are stored for each entry. `FORMS` counts the further forms of a key, and
+ * The words that are stored for each entry. `ORDERS` counts the further orders of a key, and
  * `OFFERED` is the last level to offer one.
  */
-const FORM_A = 0;
-const FORM_B = 1;
+const ORDER_A = 0;
+const ORDER_B = 1;
 const STEPS = 2;
 const CHOICE = 3;
-const FORMS = 4;
+const ORDERS = 4;
 const OFFERED = 5;
 const WORDS = 6;
 
@@ -141,9 +141,9 @@ export class Reached<N extends Keyed> {
   };
   private level = 1;
   private waiting: Entry<N>[] = [];
-  private waitingForms: Visited = new Visited();
+  private waitingOrders: Visited = new Visited();
   /**
-   * For each key, its last form in the order of the search. If the first form is sorted, this one
+   * For each key, its last order in the order of the search. If the first order is sorted, this one
    * is reversed.
    */
   private mirrors: Map<number, Entry<N>> = new Map();
@@ -157,13 +157,13 @@ export class Reached<N extends Keyed> {
   ];
   private copiesPerSample: number;
   private readonly lastLevels: number;
-  private readonly left: Record<'forms' | 'copies' | 'levels', number>;
+  private readonly left: Record<'orders' | 'copies' | 'levels', number>;
 
   constructor(isShipped: boolean = false) {
     const copies = isShipped ? FEW_COPIES : COPIES;
     this.copiesPerSample = copies / 16;
     this.lastLevels = copies / 4 / LAST_COPIES;
-    this.left = { forms: ALL_FORMS.total, copies, levels: this.lastLevels };
+    this.left = { orders: ALL_ORDERS.total, copies, levels: this.lastLevels };
   }
 
   /** The number of entries. */
@@ -206,8 +206,9 @@ export class Reached<N extends Keyed> {
     const { words } = this;
     const at = first * WORDS;
     const parent = from?.number ?? -1;
-    const hasFirstForm = words[at + FORM_A] === node.formA && words[at + FORM_B] === node.formB;
-    const same = hasFirstForm ? first : this.findForm(this.visited, node);
+    const hasFirstOrder =
+      words[at + ORDER_A] === node.orderA && words[at + ORDER_B] === node.orderB;
+    const same = hasFirstOrder ? first : this.findOrder(this.visited, node);
     if (same >= 0) {
       const sample = this.copies[from?.kind === 'copy' ? 1 : 0];
       const place = sample.place(this.copiesPerSample, this.random);
@@ -216,29 +217,29 @@ export class Reached<N extends Keyed> {
       return;
     }
 
-    const entry: Entry<N> = { node, kind: 'form', like: first, parent, choice, number: -1 };
+    const entry: Entry<N> = { node, kind: 'order', like: first, parent, choice, number: -1 };
     if (from === undefined || from.kind === 'first' || from.kind === 'mirror')
       this.mirrors.set(first, entry);
 
-    if (this.findForm(this.waitingForms, node) >= 0) return;
+    if (this.findOrder(this.waitingOrders, node) >= 0) return;
     if (this.waiting.length >= MAX_WAITING && words[at + OFFERED] === this.level) {
       this.found.hasAllForms = false;
       return;
     }
 
     words[at + OFFERED] = this.level;
-    this.waitingForms.add(formA(node), formB(node), -1);
+    this.waitingOrders.add(orderA(node), orderB(node), -1);
     this.waiting.push(entry);
   }
 
   /** Returns the entries to expand next. Each comes after the entry that it must behave like. */
   nextLevel(): readonly Entry<N>[] {
     const { queue, left } = this;
-    const forms = this.chosenForms();
+    const orders = this.chosenOrders();
     const copies = this.copies.flatMap(({ items }) => items);
     for (const copy of copies)
-      this.record(copy, mix(formA(copy.node), this.count), mix(formB(copy.node), ~this.count));
-    this.found.forms += forms.length;
+      this.record(copy, mix(orderA(copy.node), this.count), mix(orderB(copy.node), ~this.count));
+    this.found.forms += orders.length;
     this.found.copies += copies.length;
 
     left.copies = Math.max(0, left.copies - copies.length);
@@ -250,16 +251,16 @@ export class Reached<N extends Keyed> {
     this.copies = [new Reservoir(), new Reservoir()];
     this.queue = [];
     this.level += 1;
-    return queue.concat(forms, copies);
+    return queue.concat(orders, copies);
   }
 
-  private chosenForms(): readonly Entry<N>[] {
+  private chosenOrders(): readonly Entry<N>[] {
     const { waiting, mirrors, left, found, random } = this;
     if (waiting.length === 0) return [];
 
-    const takesAll = found.hasAllForms && waiting.length <= Math.min(ALL_FORMS.level, left.forms);
-    if (!takesAll) left.forms = Math.min(left.forms, SAMPLED_FORMS);
-    const room = takesAll ? waiting.length : Math.floor(left.forms / 12);
+    const takesAll = found.hasAllForms && waiting.length <= Math.min(ALL_ORDERS.level, left.orders);
+    if (!takesAll) left.orders = Math.min(left.orders, SAMPLED_ORDERS);
+    const room = takesAll ? waiting.length : Math.floor(left.orders / 12);
 
     const reversed = [...mirrors.values()]
       .sort((a, b) => a.like - b.like)
@@ -271,23 +272,23 @@ export class Reached<N extends Keyed> {
     const chosen: Entry<N>[] = [];
     let spent = 0;
     for (const entry of [...reversed, ...shuffled.map((one) => one.entry)]) {
-      if (this.findForm(this.visited, entry.node) >= 0) continue;
-      const at = entry.like * WORDS + FORMS;
-      const forms = this.words[at] ?? 0;
-      if (forms >= FORMS_PER_KEY && spent >= room) {
+      if (this.findOrder(this.visited, entry.node) >= 0) continue;
+      const at = entry.like * WORDS + ORDERS;
+      const orders = this.words[at] ?? 0;
+      if (orders >= ORDERS_PER_KEY && spent >= room) {
         found.hasAllForms = false;
         continue;
       }
 
-      if (forms >= FORMS_PER_KEY) spent += 1;
-      this.words[at] = forms + 1;
-      this.record(entry, formA(entry.node), formB(entry.node));
+      if (orders >= ORDERS_PER_KEY) spent += 1;
+      this.words[at] = orders + 1;
+      this.record(entry, orderA(entry.node), orderB(entry.node));
       chosen.push(entry);
     }
 
-    left.forms -= spent;
+    left.orders -= spent;
     this.waiting = [];
-    this.waitingForms = new Visited();
+    this.waitingOrders = new Visited();
     this.mirrors = new Map();
     return chosen;
   }
@@ -317,8 +318,8 @@ export class Reached<N extends Keyed> {
     return this.words[n * WORDS + CHOICE] ?? -1;
   }
 
-  private findForm(among: Visited, node: N): number {
-    return among.find(formA(node), formB(node));
+  private findOrder(among: Visited, node: N): number {
+    return among.find(orderA(node), orderB(node));
   }
 
   private record(entry: Entry<N>, a: number, b: number): void {
@@ -330,8 +331,8 @@ export class Reached<N extends Keyed> {
       this.words = larger;
     }
 
-    this.words[at + FORM_A] = entry.node.formA ?? 0;
-    this.words[at + FORM_B] = entry.node.formB ?? 0;
+    this.words[at + ORDER_A] = entry.node.orderA ?? 0;
+    this.words[at + ORDER_B] = entry.node.orderB ?? 0;
     this.words[at + CHOICE] = entry.choice;
   }
 }
@@ -358,25 +359,25 @@ export function pairB({ fpB, keyB = 0 }: Keyed): number {
   return (fpB + keyB) | 0;
 }
 
-/** A string that two pairs share only if they have the same key and the same form. */
+/** A string that two pairs share only if they have the same key and the same order. */
 export function pairKey(pair: Keyed): string {
-  return `${pairA(pair)},${pairB(pair)},${pair.formA},${pair.formB}`;
+  return `${pairA(pair)},${pairB(pair)},${pair.orderA},${pair.orderB}`;
 }
 
-function formA(node: Keyed): number {
-  return mix(pairA(node), node.formA ?? 0);
+function orderA(node: Keyed): number {
+  return mix(pairA(node), node.orderA ?? 0);
 }
 
-function formB(node: Keyed): number {
-  return mix(pairB(node), node.formB ?? 0);
+function orderB(node: Keyed): number {
+  return mix(pairB(node), node.orderB ?? 0);
 }
 
-const FORM = 'the order of sets, maps and object keys';
+const ORDER = 'the order of sets, maps and object keys';
 
 /** The reason why a search that found no difference is not exhaustive. */
 export function doubtBy({ formMatters, hasAllForms }: Sameness): string | undefined {
   return formMatters && !hasAllForms
-    ? `the code's steps depend on ${FORM} or on hidden fields, and there are too many orders to try them all`
+    ? `the code's steps depend on ${ORDER} or on hidden fields, and there are too many orders to try them all`
     : undefined;
 }
 
@@ -393,7 +394,7 @@ export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
     ...(hasAllForms
       ? []
       : [
-          `the search assumes that ${FORM} does not matter, because only a sample of the orders was tried`,
+          `the search assumes that ${ORDER} does not matter, because only a sample of the orders was tried`,
         ]),
     "the search assumes that only a state's data matters, not object identity, hidden fields or outer variables",
   ];

@@ -107,7 +107,7 @@ export function* walksWaiting<S, A extends Tagged>(
 
   function choose(at: Pair<S>, swarm: Swarm): CodeSuccessor<S, A> | undefined {
     const moving = comparison.within.filter(
-      (c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at) || c.formA !== at.formA,
+      (c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at) || c.orderA !== at.orderA,
     );
     return swarm.choose(
       moving.map((step) => ({

@@ -8,7 +8,7 @@ import { CodeHash, type CodeKey } from '../compare/code-hash.ts';
 const CAPACITY = 1 << 15;
 
 export function isSameKey(a: CodeKey, b: CodeKey): boolean {
-  return a.keyA === b.keyA && a.keyB === b.keyB && a.formA === b.formA && a.formB === b.formB;
+  return a.keyA === b.keyA && a.keyB === b.keyB && a.orderA === b.orderA && a.orderB === b.orderB;
 }
 
 export class Canonical {
@@ -19,7 +19,7 @@ export class Canonical {
   /** The first value with this data, in this order, that the cache still has. */
   of<T>(value: T): T {
     const key = this.hash.of(value);
-    const slot = key.keyA ^ key.formA;
+    const slot = key.keyA ^ key.orderA;
     const first = this.known.get(slot);
     if (first !== undefined && isSameKey(first.key, key)) return typedAs(first.value);
 

@@ -50,10 +50,10 @@ export class Network {
   }
 
   envelopeOf(sender: string, message: unknown): Envelope {
-    const { keyA, keyB, formA, formB } = this.hash.of(message);
+    const { keyA, keyB, orderA, orderB } = this.hash.of(message);
     const queue = [this.kind === 'channels' ? sender : '', addressOf(message)];
     const place = this.hasQueues ? JSON.stringify(queue) : `${keyA},${keyB}`;
-    const name = [place, keyA, keyB, formA, formB].join();
+    const name = [place, keyA, keyB, orderA, orderB].join();
     const envelope = this.envelopes.get(name) ?? { place, message };
     this.envelopes.set(name, envelope);
     return envelope;

@@ -389,14 +389,14 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
 
   private targetOf(state: unknown, key: CodeKey): Target {
     const { readings, plain } = this;
-    const slot = key.keyA ^ key.formA;
+    const slot = key.keyA ^ key.orderA;
     const known = readings.get(slot);
     if (known?.version === plain.version && isSameKey(known, key)) return known.target;
 
     const target = plain.of(state);
     if (readings.size >= CACHE_SIZE) readings.clear();
-    const { keyA, keyB, formA, formB } = key;
-    readings.set(slot, { keyA, keyB, formA, formB, target, version: plain.version });
+    const { keyA, keyB, orderA, orderB } = key;
+    readings.set(slot, { keyA, keyB, orderA, orderB, target, version: plain.version });
     return target;
   }
 

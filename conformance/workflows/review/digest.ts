@@ -29,7 +29,7 @@ export function digestOf(
   const hashOfStep = ({ label, call = label, kind }: Step<number>): number =>
     (kind === 'visible' ? ofLabel[call] : ofAction[label]) ?? 0;
 
-  // A graph may also contain further forms of its states, to which no step leads.
+  // A graph may also contain further iteration orders of its states, to which no step leads.
   const reached = new Set(initial.keys());
   for (const n of reached) for (const { to } of edges.from(n)) reached.add(to);
 

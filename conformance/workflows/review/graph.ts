@@ -17,8 +17,8 @@ import { Edges, type Step } from './edges.ts';
 import type { PathNumbers } from './labels.ts';
 
 /**
- * The explored part of a model. States are numbered in breadth-first order, and each form of a
- * state has its own number.
+ * The explored part of a model. States are numbered in breadth-first order, and each iteration
+ * order of a state has its own number.
  */
 export interface Graph {
   /**
@@ -39,7 +39,7 @@ export interface Graph {
   /** The reason why a stateful system could not be explored further. */
   readonly stopped: string | undefined;
   readonly sameness: Pick<Sameness, 'formMatters' | 'hasAllForms'>;
-  /** The number of states, not counting their further forms. */
+  /** The number of states, not counting their further iteration orders. */
   readonly count: number;
   /** The variables of the initial states, which have the first numbers. */
   readonly initial: readonly number[];
@@ -95,7 +95,7 @@ const PROGRESS_EVERY = 512;
 export type Identity = (state: Pick<Keyed, 'values'>) => number;
 
 /** Whether the steps of some graph depend on the order of a set, a map or object keys. */
-export function hasForms(...graphs: readonly (Graph | undefined)[]): boolean {
+export function orderMatters(...graphs: readonly (Graph | undefined)[]): boolean {
   return graphs.some((graph) => graph?.sameness.formMatters);
 }
 

@@ -12,7 +12,7 @@ import { type Bound, blameOldVersion, identityIn, modelIn, withCode } from './bo
 import { search } from './check-node.ts';
 import { digestOf } from './digest.ts';
 import { type Comparing, comparing, endIn, shownChanges } from './examples-node.ts';
-import { type ExploreOptions, explore, type Graph, hasForms, type Way } from './graph.ts';
+import { type ExploreOptions, explore, type Graph, orderMatters, type Way } from './graph.ts';
 import {
   type ModelChange,
   type ModelJob,
@@ -87,7 +87,7 @@ export class GraphComparison {
         checked.leftOut ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
         (isChildChanged ? ONLY_NEW : await this.outgrownKey(checked)),
-      unproved: checked.unproved ?? (hasForms(...graphs) ? ORDER_MATTERS : this.doubt),
+      unproved: checked.unproved ?? (orderMatters(...graphs) ? ORDER_MATTERS : this.doubt),
       hasAllOrders:
         checked.hasAllOrders !== false && graphs.every(({ sameness }) => sameness.hasAllForms),
     };
@@ -181,7 +181,7 @@ export class GraphComparison {
 
     // A graph may contain orders of a set that the check has not tried.
     const graph = await this.code(now, false);
-    return hasForms(old, graph) ? this.code(now, true) : graph;
+    return orderMatters(old, graph) ? this.code(now, true) : graph;
   }
 
   /** A new version that has passed its check is finite, however much it has grown. */

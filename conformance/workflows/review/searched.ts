@@ -9,7 +9,7 @@
  */
 import { groupBy } from '../../support/index.ts';
 import { type Change, type Changes, distinct, REFUSED } from './changes.ts';
-import { type Graph, hasForms, type Way } from './graph.ts';
+import { type Graph, orderMatters, type Way } from './graph.ts';
 import { type Labels, PathNumbers } from './labels.ts';
 import { PairedWalk, resultsOf, type Twins, type Walked } from './paired-walk.ts';
 
@@ -38,7 +38,7 @@ export function compareGraphs(before: Graph, after: Graph, options: GraphOptions
   const { initial, steps } = changes;
   const hasCalls = before.edges.hasCalls && after.edges.hasCalls;
   // A graph leads every order of a set to the same state, so its edges are not the code's paths.
-  if (!(hasHiddenState || hasCalls) || hasForms(before, after) || after.refuted.size > 0)
+  if (!(hasHiddenState || hasCalls) || orderMatters(before, after) || after.refuted.size > 0)
     return { initial, steps, hidden: [], doubt: undefined };
 
   const walk = new PairedWalk(walked(before), walked(after), options.labels);
@@ -89,7 +89,7 @@ function byVariables(before: Graph, after: Graph, labels: Labels): PairedWalk<nu
   compareBy(before.states, after.states);
   // Taking the last element of a set instead of the first gives the same steps over all orders, but
   // not after the same path.
-  if (hasForms(before, after)) {
+  if (orderMatters(before, after)) {
     const paths = new PathNumbers();
     compareBy(before.numberPaths(paths), after.numberPaths(paths));
   }

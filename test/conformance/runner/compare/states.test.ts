@@ -109,7 +109,7 @@ describe('similar values', () => {
   );
 });
 
-test("a state's key ignores the order of fields, map entries and set elements, but its form does not", () => {
+test("a state's key ignores the order of fields, map entries and set elements, but its second fingerprint does not", () => {
   const hash = new CodeHash();
   const ab = {
     m: new Map([
