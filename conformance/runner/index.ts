@@ -29,16 +29,16 @@ export {
   type BoundModel,
   type DefaultWalks,
   type HelperCall,
+  type InvalidInput,
   isDefault,
   isNotWritten,
   notWritten,
   type OfPart,
-  type OwedStep,
   ofPart,
   type Refinement,
   type Relation,
+  type RequiredStep,
   type SpecStep,
-  type Stranger,
   titleOf,
 } from './compare/binding.ts';
 export { calledDefinitions } from './compare/called.ts';

@@ -13,10 +13,10 @@ import {
 import {
   type Abstraction,
   type HelperCall,
-  type OwedStep,
+  type InvalidInput,
   ofPart,
+  type RequiredStep,
   type SpecStep,
-  type Stranger,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
@@ -76,15 +76,15 @@ export function perProcess<P>(
  * Marks a step that the server must take once. It need not repeat the step, even if the step is
  * still enabled.
  */
-export function once(step: SpecStep): OwedStep<never> {
+export function once(step: SpecStep): RequiredStep<never> {
   return { name: step.name, parameters: step.parameters, unless: [step] };
 }
 
 /** Tests required steps as if only these messages were in flight. */
 export function requiredIn<M>(
   network: Network<M>,
-  ...steps: readonly OwedStep<never>[]
-): readonly (Omit<OwedStep<never>, 'replacing'> & {
+  ...steps: readonly RequiredStep<never>[]
+): readonly (Omit<RequiredStep<never>, 'replacing'> & {
   readonly replacing: { readonly network: Network<M> };
 })[] {
   const replacing = { network };
@@ -181,7 +181,9 @@ export function invalidInputsOf<P extends object, M, H>(
   servers: readonly string[],
   message: (to: string, from: string, p: P) => M,
   ...more: readonly ((to: string, p: P) => M)[]
-): (s: Observed<System<P, M>, H>) => readonly Stranger<Observed<System<P, M>, H>, Received<M>>[] {
+): (
+  s: Observed<System<P, M>, H>,
+) => readonly InvalidInput<Observed<System<P, M>, H>, Received<M>>[] {
   const known = mapOf(servers, (i) =>
     kept((p: P): readonly { readonly network: Network<M>; readonly action: Received<M> }[] => {
       const others = servers.filter((j) => j !== i).slice(0, 1);

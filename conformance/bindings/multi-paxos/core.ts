@@ -13,7 +13,7 @@ import type {
   SnapshotInput,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import type { OwedStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../runner/index.ts';
 import { sameNames } from '../common/actions.ts';
 import { requiredByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
@@ -76,7 +76,7 @@ function requiredSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): Ste
       specStep({ type, i }),
     ),
   );
-  const asked = (a: MultiPaxosStepAction): readonly OwedStep<ObservedMultiPaxos>[] => {
+  const asked = (a: MultiPaxosStepAction): readonly RequiredStep<ObservedMultiPaxos>[] => {
     const { i } = a;
     switch (a.type) {
       case 'Receive':

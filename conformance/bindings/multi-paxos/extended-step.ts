@@ -13,7 +13,7 @@ import type {
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import type { OwedStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../runner/index.ts';
 import { requiredByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
 import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
@@ -23,7 +23,7 @@ import { commandsFor, eventProperties, isIgnored, membershipProperties } from '.
 import type { RunningModule, StepRules } from './step.ts';
 import { multiPaxosExtendedStepWide } from './wide.ts';
 
-type RequiredStep = OwedStep<ObservedMultiPaxos>;
+type Due = RequiredStep<ObservedMultiPaxos>;
 
 /**
  * The actions that no later event would trigger, so a server must take them as soon as they are
@@ -78,7 +78,7 @@ function askedFor(
 function requiredSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): StepRules['owed'] {
   const followUps = mapOf(c.replicas, (i) => FOLLOW_UPS.map((type) => specStep({ type, i })));
   const after = (changed: Changed): NonNullable<StepRules['owed']> =>
-    requiredByServer((a, _, before): readonly RequiredStep[] => {
+    requiredByServer((a, _, before): readonly Due[] => {
       const steps = askedFor(c, a, before, changed).map((input) =>
         once(specStep({ ...input, i: a.i })),
       );

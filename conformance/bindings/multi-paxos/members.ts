@@ -13,8 +13,8 @@ import {
   asName,
   asNames,
   asNumber,
-  type OwedStep,
   type Plain,
+  type RequiredStep,
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
@@ -114,7 +114,7 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep, own: Cod
   return {
     // A server must take the requested action if it is enabled, and then every action that no
     // later event would trigger.
-    owed: requiredByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
+    owed: requiredByServer((event, _, before): readonly RequiredStep<ObservedMultiPaxos>[] => {
       const { type, i, ...a } = event;
       const followUps = at(followUpsOf, i);
       if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {

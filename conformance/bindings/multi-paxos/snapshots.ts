@@ -10,9 +10,9 @@ import * as code from '../../../src/multi-paxos/index.ts';
 import {
   type Abstraction,
   asNames,
-  type OwedStep,
   ofPart,
   type Plain,
+  type RequiredStep,
   type Tla,
 } from '../../runner/index.ts';
 import { grouped } from '../common/actions.ts';
@@ -83,7 +83,7 @@ function stepRules(config: MultiPaxosModelConfig, specStep: ToSpecStep): StepRul
   return {
     // A server must answer a request with a promise or a snapshot, and must install a snapshot
     // that is ahead of its log.
-    owed: requiredByServer((a): readonly OwedStep<ObservedMultiPaxos>[] => {
+    owed: requiredByServer((a): readonly RequiredStep<ObservedMultiPaxos>[] => {
       if (a.type === 'TakeSnapshot') return [once(specStep({ type: a.type, i: a.i }))];
       if (a.type !== 'Receive') return [];
       const steps = code.delivered(config, a.m).map((input) => specStep({ ...input, i: a.i }));

@@ -37,7 +37,7 @@ import {
   type RunningMember,
   type Taken,
 } from '../../../src/pull-raft/index.ts';
-import type { OwedStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../runner/index.ts';
 import type { StepOf } from '../common/actions.ts';
 import { propertiesByServer, requiredByServer } from '../common/by-server.ts';
 import { once, requiredIn } from '../common/systems.ts';
@@ -47,7 +47,7 @@ import type { Code } from './binding.ts';
 export type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>;
 export type MemberEvent = { readonly i: string } & PullRaftEvent;
 
-type RequiredStep = OwedStep<Running>;
+type Due = RequiredStep<Running>;
 
 /** The action in which server i takes this input. */
 export function actionOf(i: string, input: PullRaftInput): PullRaftAction {
@@ -346,10 +346,10 @@ const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AnswerR
 export function requiredSteps(
   config: PullRaftModelConfig,
   specStep: StepOf<PullRaftAction>,
-): (a: PullRaftStepAction, to: Running, from: Running) => readonly RequiredStep[] {
+): (a: PullRaftStepAction, to: Running, from: Running) => readonly Due[] {
   const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
   /** The actions that can handle a message. Those for a response exclude each other. */
-  const answers = kept((m: PullRaftMessage): readonly RequiredStep[] => {
+  const answers = kept((m: PullRaftMessage): readonly Due[] => {
     const steps = isBetweenMembers(config, m)
       ? inputs(m).map((input) => specStep(actionOf(m.to, input)))
       : [];
@@ -364,7 +364,7 @@ export function requiredSteps(
     a: Extract<MemberEvent, { readonly type: 'Receive' }>,
     after: RunningMember,
     before: RunningMember,
-  ): readonly RequiredStep[] => {
+  ): readonly Due[] => {
     const { i, m } = a;
     if (!isWithinBounds(config, i, before, a)) return [];
     // A server that has left the primary, for example to roll back, must choose it again.
@@ -385,7 +385,7 @@ export function requiredSteps(
     action: PullRaftStepAction,
     after: RunningMember,
     before: RunningMember,
-  ): readonly RequiredStep[] =>
+  ): readonly Due[] =>
     match(action)
       .with({ type: 'Receive' }, (a) => received(a, after, before))
       .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
@@ -412,27 +412,24 @@ export function requiredSteps(
             'ChangeVoters',
           ),
         },
-        () => none<RequiredStep>(),
+        () => none<Due>(),
       )
       .exhaustive();
-  return requiredByServer(
-    (a: PullRaftStepAction, after: RunningMember, before): readonly RequiredStep[] => {
-      const { i } = a;
-      const { wanted, config: known } = after;
-      const hasWantedVoters = wanted === undefined || compare(wanted.voters, known?.voters) === 0;
-      const mayCommit =
-        hasWantedVoters && (known?.term !== after.currentTerm || ConfigIsHeld(after));
-      // A primary that has removed itself transfers leadership as soon as it can.
-      const isDone = wanted !== undefined && hasWantedVoters && ConfigIsHeld(after);
-      return [
-        ...asked(a, after, before),
-        ...at(settled, i),
-        ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
-        ...(isDone && !wanted.voters.includes(i)
-          ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j }))
-          : []),
-        ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap(answers),
-      ];
-    },
-  );
+  return requiredByServer((a: PullRaftStepAction, after: RunningMember, before): readonly Due[] => {
+    const { i } = a;
+    const { wanted, config: known } = after;
+    const hasWantedVoters = wanted === undefined || compare(wanted.voters, known?.voters) === 0;
+    const mayCommit = hasWantedVoters && (known?.term !== after.currentTerm || ConfigIsHeld(after));
+    // A primary that has removed itself transfers leadership as soon as it can.
+    const isDone = wanted !== undefined && hasWantedVoters && ConfigIsHeld(after);
+    return [
+      ...asked(a, after, before),
+      ...at(settled, i),
+      ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
+      ...(isDone && !wanted.voters.includes(i)
+        ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j }))
+        : []),
+      ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap(answers),
+    ];
+  });
 }

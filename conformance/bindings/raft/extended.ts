@@ -2,7 +2,7 @@
 import { match } from 'ts-pattern';
 import { none } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
-import type { OwedStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../runner/index.ts';
 import {
   type Abstraction,
   asNumber,
@@ -28,7 +28,7 @@ import { raftExtendedStepWide, raftExtendedWide } from './wide.ts';
 
 type Variable = LeaseVariable | keyof code.Extended;
 
-type RequiredStep = OwedStep<code.ObservedRaft>;
+type Due = RequiredStep<code.ObservedRaft>;
 
 const ADDED = [
   'FollowerRead',
@@ -90,12 +90,12 @@ function moreRequired(
   a: code.RaftStepAction,
   after: code.RaftState,
   before: code.RaftState,
-): readonly RequiredStep[] {
+): readonly Due[] {
   // A repeated message does not change the network, so the duty to repeat it is tested in an empty
   // network.
-  const again = (action: ServerAction): readonly RequiredStep[] =>
+  const again = (action: ServerAction): readonly Due[] =>
     requiredIn<never>(none(), once(specStep(action)));
-  return match<code.RaftStepAction, readonly RequiredStep[]>(a)
+  return match<code.RaftStepAction, readonly Due[]>(a)
     .with({ type: 'ClientRead' }, ({ i, r }) =>
       // No client uses a name twice, so that event never occurs for a read that the server still
       // asks about.

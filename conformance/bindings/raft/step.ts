@@ -23,7 +23,7 @@ import {
   Voters,
 } from '../../../src/raft/index.ts';
 import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
-import type { Binding, OwedStep, Refinement } from '../../runner/index.ts';
+import type { Binding, Refinement, RequiredStep } from '../../runner/index.ts';
 import { actionTable, type ServerAction, type StepOf } from '../common/actions.ts';
 import {
   MEMBER_CHANGES,
@@ -37,7 +37,7 @@ import { observedModel } from '../system/model.ts';
 import { type RaftCode, type RaftModule, stepIn } from './binding.ts';
 import { elapseStep, type TimedEvent, withClocks, withTimedEvents } from './clocks.ts';
 
-type RequiredStep = OwedStep<ObservedRaft>;
+type Due = RequiredStep<ObservedRaft>;
 type Received = Extract<RaftStepAction, { readonly type: 'Receive' }>;
 type Table = Refinement<ObservedRaft, RaftStepAction, string>;
 
@@ -224,7 +224,7 @@ export interface RunningModule<A extends Tagged = Tagged> extends RaftModule<A> 
       a: RaftStepAction,
       after: RaftState,
       before: RaftState,
-    ) => readonly RequiredStep[];
+    ) => readonly Due[];
   };
 }
 
@@ -245,7 +245,7 @@ function requiredSteps(
       const unless = [...REPLICATION, ...(added.replication ?? [])].map((type) =>
         specStep({ type, i, j }),
       );
-      return unless.map((step): RequiredStep => ({ ...step, unless }));
+      return unless.map((step): Due => ({ ...step, unless }));
     }),
   );
   const settled = mapOf(servers, (i) => [
@@ -264,7 +264,7 @@ function requiredSteps(
         : []),
     ),
   );
-  const received = (a: Received, after: RaftState, before: RaftState): readonly RequiredStep[] => {
+  const received = (a: Received, after: RaftState, before: RaftState): readonly Due[] => {
     const { i, m } = a;
     if (!isBetweenServers(config, m) || !isWithinBounds(config, i, before, a)) return [];
     const { state, currentTerm, nextIndex } = after;
@@ -276,7 +276,7 @@ function requiredSteps(
       : owed;
   };
   const requested = kept((a: Exclude<RaftStepAction, Received>) =>
-    match<typeof a, readonly RequiredStep[]>(a)
+    match<typeof a, readonly Due[]>(a)
       .with({ type: 'ElectionTimeout' }, ({ i }) => [
         once(specStep({ type: 'Timeout', i })),
         specStep({ type: 'ForgetLeader', i }),
@@ -294,24 +294,22 @@ function requiredSteps(
       ])
       .otherwise(() => [once(specStep(a))]),
   );
-  return requiredByServer(
-    (a: RaftStepAction, after: RaftState, before): readonly RequiredStep[] => {
-      const receivers = batching ? [] : servers.filter((j) => needsNewEntries(j, a, after, before));
-      const coversConfig = ConfigIndexes(after).every(
-        (n) => n <= (Committable(a.i, after) ?? after.commitIndex),
-      );
-      const commit = coversConfig ? [at(commits, a.i)] : [];
-      const caused = a.type === 'Receive' ? received(a, after, before) : requested(a);
-      const more = added.owed?.(specStep, a, after, before) ?? [];
-      return [
-        ...caused,
-        ...commit,
-        ...at(settled, a.i),
-        ...receivers.flatMap((j) => at(at(replication, a.i), j)),
-        ...more,
-      ];
-    },
-  );
+  return requiredByServer((a: RaftStepAction, after: RaftState, before): readonly Due[] => {
+    const receivers = batching ? [] : servers.filter((j) => needsNewEntries(j, a, after, before));
+    const coversConfig = ConfigIndexes(after).every(
+      (n) => n <= (Committable(a.i, after) ?? after.commitIndex),
+    );
+    const commit = coversConfig ? [at(commits, a.i)] : [];
+    const caused = a.type === 'Receive' ? received(a, after, before) : requested(a);
+    const more = added.owed?.(specStep, a, after, before) ?? [];
+    return [
+      ...caused,
+      ...commit,
+      ...at(settled, a.i),
+      ...receivers.flatMap((j) => at(at(replication, a.i), j)),
+      ...more,
+    ];
+  });
 }
 
 function voteRequest(to: string, candidateId: string, { currentTerm }: RaftState): RaftMessage {

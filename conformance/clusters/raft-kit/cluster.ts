@@ -32,7 +32,9 @@ export interface Setup {
   readonly timeout: number;
   /** Whether a wait becomes one step for each timer that it fires. */
   readonly splitsWaits?: boolean;
-  /** Whether the nodes get no commands, so that a leader is all the progress that they owe. */
+  /**
+   * Whether the nodes get no commands, so that a leader is all the progress that they must make.
+   */
   readonly electsOnly?: boolean;
   /** See `Schedule`. */
   readonly lateTimers?: boolean;

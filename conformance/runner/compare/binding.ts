@@ -23,7 +23,7 @@ export interface SpecStep {
  * A step of the specification that the code must not skip. After the code's action, this step must
  * be disabled in the specification or leave the state unchanged.
  */
-export interface OwedStep<S> extends SpecStep {
+export interface RequiredStep<S> extends SpecStep {
   /** The requirement is waived if the code's action took one of these steps. */
   readonly unless?: readonly SpecStep[];
   /**
@@ -42,7 +42,7 @@ export interface OwedStep<S> extends SpecStep {
  * An input from outside the model, such as a message from an unknown server, which the code must
  * ignore.
  */
-export interface Stranger<S, A> {
+export interface InvalidInput<S, A> {
   /** A state that contains the input, for example with the unknown server's message in flight. */
   readonly in: S;
   /** The action to try in that state. The code must refuse it or leave the state unchanged. */
@@ -101,14 +101,14 @@ export interface Refinement<S, A extends Tagged, V extends string> {
    * the action, `to` equals `from`. This applies only to the relation `refines`, which otherwise
    * allows the code to skip any step. A frozen list is read only once.
    */
-  readonly owed?: ((a: A, to: S, from: S) => readonly OwedStep<S>[]) | undefined;
+  readonly owed?: ((a: A, to: S, from: S) => readonly RequiredStep<S>[]) | undefined;
   /**
    * Named properties of state that exists only in the code. They are checked after every action,
    * including refused ones.
    */
   readonly properties?: { readonly [name: string]: (a: A, to: S, from: S) => boolean } | undefined;
   /** Returns inputs from outside the model, which the code must ignore in this state. */
-  readonly strangers?: ((s: S) => readonly Stranger<S, A>[]) | undefined;
+  readonly strangers?: ((s: S) => readonly InvalidInput<S, A>[]) | undefined;
   /**
    * For each definition of the specification that the code also implements, returns the calls that
    * an action makes in a state. They are evaluated only after a divergence, so that the report can

@@ -58,21 +58,21 @@ export class Omissions<S, A extends Tagged> {
     const covered = new Set(own.covers);
     const hasLabel = (label: number): boolean => [...covered].some((i) => all[i]?.label === label);
     // An accepted departure is sought only until there is an example.
-    const isOwed = ({ label, to }: SpecEdge, i: number): boolean => {
+    const isRequired = ({ label, to }: SpecEdge, i: number): boolean => {
       if (covered.has(i) || isSameState(to, pair) || isWanted?.(label) === false) return false;
       const name = sides.nameOf(label);
       if (departures.hasSeen('declined', name)) return false;
       return !(departures.hasSeen('narrowed', name) && hasLabel(label));
     };
-    if (!all.some(isOwed)) return [];
+    if (!all.some(isRequired)) return [];
 
     // With one step for each event, a focus has all events that could take its steps.
     const isWhole = isWanted === undefined || sides.relation === 'identical';
     const whole = isWhole ? own : this.outlookAt(pairKey(pair), pair);
-    const end = this.takeSilentSteps(pair, whole, covered, () => all.some(isOwed));
+    const end = this.takeSilentSteps(pair, whole, covered, () => all.some(isRequired));
     if (end === 'wrong') return [];
 
-    const found = all.filter(isOwed).flatMap(({ label, instance, to: { values } }) => {
+    const found = all.filter(isRequired).flatMap(({ label, instance, to: { values } }) => {
       const name = sides.nameOf(label);
       const isNarrowed = hasLabel(label) && !departures.isAccepted('declined', name);
       const departure: 'narrowed' | 'declined' = isNarrowed ? 'narrowed' : 'declined';
@@ -84,12 +84,12 @@ export class Omissions<S, A extends Tagged> {
     return found.sort((a, b) => a.departure.localeCompare(b.departure));
   }
 
-  /** Adds the steps that the code takes after silent ones, for as long as any is owed. */
+  /** Adds the steps that the code takes after silent ones, for as long as any is required. */
   private takeSilentSteps(
     pair: Pair<S>,
     own: Outlook<S>,
     covered: Set<number>,
-    isAnyOwed: () => boolean,
+    isAnyRequired: () => boolean,
   ): 'done' | 'wrong' | 'limit' {
     const reached = new Map([[pairKey(pair), pair]]);
     // The loop also visits the states that it adds.
@@ -99,7 +99,7 @@ export class Omissions<S, A extends Tagged> {
 
       const { size } = covered;
       for (const position of covers) covered.add(position);
-      if (covered.size > size && !isAnyOwed()) break;
+      if (covered.size > size && !isAnyRequired()) break;
 
       for (const [next, to] of silent) if (!reached.has(next)) reached.set(next, to);
       if (reached.size > MAX_SILENT) return 'limit';

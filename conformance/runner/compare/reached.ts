@@ -143,7 +143,7 @@ export class Reached<N extends Keyed> {
   private waiting: Entry<N>[] = [];
   private waitingOrders: Visited = new Visited();
   /**
-   * For each key, its last order in the order of the search. If the first order is sorted, this one
+   * For each key, the last order that the search has met. If the first order is sorted, this one
    * is reversed.
    */
   private mirrors: Map<number, Entry<N>> = new Map();

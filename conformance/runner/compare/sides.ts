@@ -165,7 +165,7 @@ export class Sides<S, A extends Tagged> extends Labels {
   readonly choices: Choices | undefined;
   /** Set for pure code. A `LiveModel` matches its own calls. */
   readonly told: ToldChoices<S, A> | undefined;
-  /** Set for pure code that lists its owed steps. */
+  /** Set for pure code that lists its required steps. */
   readonly skippable: Skippable | undefined;
   readonly departures: Departures;
   readonly graph: SpecGraph;
@@ -178,9 +178,9 @@ export class Sides<S, A extends Tagged> extends Labels {
   readonly refinement: Refinement<S, A, string>;
   private readonly abstractions: Abstractions<S>;
   private readonly stepOf: WeakMap<A, Label> = new WeakMap();
-  private readonly owedLabels: Map<string, StepLabel> = new Map();
-  /** Caches the labels of owed steps by the identity of their parameter list. */
-  private readonly owedOf: Recent<StepLabel> = new Recent(CACHED_LISTS);
+  private readonly requiredLabels: Map<string, StepLabel> = new Map();
+  /** Caches the labels of required steps by the identity of their parameter list. */
+  private readonly requiredOf: Recent<StepLabel> = new Recent(CACHED_LISTS);
   private readonly deciders: Map<number, number | undefined> = new Map();
   private readonly analysis: () => Analysis = once(() => new Analysis(this.program.model));
   /** The labels seen so far for each type of action. */
@@ -235,8 +235,8 @@ export class Sides<S, A extends Tagged> extends Labels {
     this.relation = binding.relation ?? 'identical';
     const isPure = running === undefined;
     this.told = isPure ? new ToldChoices(this, binding.accept?.unmatched) : undefined;
-    const hasOwed = this.relation === 'refines' && this.listsOwed;
-    this.skippable = isPure && hasOwed ? new Skippable('owed') : undefined;
+    const hasRequired = this.relation === 'refines' && this.listsRequired;
+    this.skippable = isPure && hasRequired ? new Skippable('owed') : undefined;
     this.departures = new Departures(binding.accept);
     this.graph = new SpecGraph(program, this.labelOfInstance);
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
@@ -431,28 +431,28 @@ export class Sides<S, A extends Tagged> extends Labels {
 
   /** True if the check cannot detect steps that the code skips. */
   get isOneWay(): boolean {
-    return this.running !== undefined && !this.listsOwed;
+    return this.running !== undefined && !this.listsRequired;
   }
 
   /** False if the relation lets the code skip steps, and the binding does not say which. */
-  get listsOwed(): boolean {
+  get listsRequired(): boolean {
     return this.relation === 'identical' || this.refinement.owed !== undefined;
   }
 
   /**
-   * Returns the label of an owed step. A well-formed step that the model lacks gets NO_SUCH_STEP
+   * Returns the label of a required step. A well-formed step that the model lacks gets NO_SUCH_STEP
    * and is never required.
    * @throws BindingError if the step is misspelled or malformed
    */
-  owedLabel(step: SpecStep): StepLabel {
-    const known = this.owedOf.get(step.parameters);
+  requiredLabel(step: SpecStep): StepLabel {
+    const known = this.requiredOf.get(step.parameters);
     if (known?.name === step.name) return known;
     const key = hasValues(step) ? stepKey(step) : '';
-    const found = getOrCompute(this.owedLabels, key, () => {
+    const found = getOrCompute(this.requiredLabels, key, () => {
       this.throwIfAny(this.bound.wrongDebt(step));
       return this.labelOfStep(step);
     });
-    this.owedOf.set(step.parameters, found);
+    this.requiredOf.set(step.parameters, found);
     return found;
   }
 

@@ -144,7 +144,7 @@ export class IdleCalls {
     return own.every((message) => messages.includes(message) || sent.includes(message));
   }
 
-  /** A call that changes nothing may still claim a step, or owe one. */
+  /** A call that changes nothing may still claim a step, or require one. */
   private recordReports({ s, call }: Check, seen: Reply['state']): void {
     if (isFailure(seen) || !(seen.steps?.length || seen.owed?.length)) return;
     this.probes.model.record(s, this.probes.triedOf(call, seen));

@@ -233,7 +233,9 @@ export class Replayer<S, A extends Tagged> {
   }
 }
 
-/** A trace names the steps that the code must take, and is too short to show what is never owed. */
+/**
+ * A trace names the steps that the code must take, and is too short to show what is never required.
+ */
 export function withoutSkippable(unchecked: readonly Unchecked[]): readonly Unchecked[] {
   return unchecked.filter(({ of }) => of !== 'skippable');
 }

@@ -135,7 +135,7 @@ export class LiveReplayer {
     const last =
       exact.divergence === undefined ? yield* replayed(merged, trace, DEFAULT_OPTIONS) : exact;
     if (last.divergence === undefined) return yield* this.withWorkFinished(trace, merged, last);
-    // A model tests owed steps only once, so the next trace would miss this divergence.
+    // A model tests required steps only once, so the next trace would miss this divergence.
     this.merged = undefined;
     if ((yield* confirm(merged.model, last.divergence)) !== undefined)
       throw unconfirmed(last.divergence);

@@ -69,8 +69,8 @@ function relationOf({ relation, tracesOnly, result }: ModelReport): string | und
   if (relation === 'refines') {
     if (result.inferred !== undefined)
       return 'each event is silent or takes steps of the specification, and the code omits no step without an acceptance';
-    const owed = result.oneWay ? '' : ', and no required step is skipped';
-    return `every step of the code is a sequence of steps of the specification${owed}`;
+    const required = result.oneWay ? '' : ', and no required step is skipped';
+    return `every step of the code is a sequence of steps of the specification${required}`;
   }
   if (result.choices === undefined || !result.complete) return undefined;
   return 'the code takes exactly the enabled actions, each with a result that the specification allows';

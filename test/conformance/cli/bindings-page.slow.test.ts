@@ -192,7 +192,7 @@ test('misspelled action and variable names in a binding are reported with the ri
   expect(report).toContain('no action Aquire; did you mean Acquire(c) (FairLock.tla:10:1)?');
 });
 
-test('a lock that ignores Acquire requests fails, whether or not the binding lists owed steps', async () => {
+test('a lock that ignores Acquire requests fails, whether or not the binding lists required steps', async () => {
   const requeues: readonly Edit[] = [
     ['binding.ts', /^ {4}actions: \{\n.*?^ {4}\},\n/ms, pure.block('// binding.ts, in refinement')],
     ['binding.ts', "protocol: 'lock',", "protocol: 'lock', relation: 'refines',"],

@@ -24,7 +24,13 @@ import {
   TlaError,
 } from '../../../checker/index.ts';
 import { getOrCompute, listOf } from '../../../support/index.ts';
-import type { OwedStep, Refinement, Relation, Running, SpecStep } from '../../compare/binding.ts';
+import type {
+  Refinement,
+  Relation,
+  RequiredStep,
+  Running,
+  SpecStep,
+} from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
 import { Skippable } from '../../compare/skippable.ts';
@@ -214,7 +220,7 @@ export class LiveModel implements Running<number, Edge> {
   readonly actionText: ActionText;
   readonly isRecorded: boolean;
   readonly globals: Global[] = [];
-  /** Whether the code has reported steps, and whether it has reported owed steps. */
+  /** Whether the code has reported steps, and whether it has reported required steps. */
   readonly reported: { steps: boolean; owed: boolean } = { steps: false, owed: false };
   /** The fields of actions that were not compared with the specification, such as `Cancel.id`. */
   readonly uncompared: Set<string> = new Set();
@@ -238,7 +244,7 @@ export class LiveModel implements Running<number, Edge> {
   };
   /** A batch that has been sent, and whose results are not recorded yet. */
   private ahead: Coroutine<void> | undefined;
-  private readonly owedTested: Set<Edge> = new Set();
+  private readonly requiredTested: Set<Edge> = new Set();
   private readonly repeatsTested: Set<Edge> = new Set();
   /** The table of actions. It grows, because a system may name new actions at any time. */
   private readonly table: Record<string, (edge: Edge, from: number) => readonly SpecStep[]> =
@@ -324,7 +330,7 @@ export class LiveModel implements Running<number, Edge> {
         ]),
       ),
       actions: this.table,
-      owed: (edge, to) => this.owed(edge, to),
+      owed: (edge, to) => this.requiredSteps(edge, to),
     };
   }
 
@@ -341,7 +347,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /**
-   * True if the code chooses its own steps and owes none, so that a skipped step would go
+   * True if the code chooses its own steps and requires none, so that a skipped step would go
    * unnoticed.
    */
   get isOneWay(): boolean {
@@ -662,7 +668,7 @@ export class LiveModel implements Running<number, Edge> {
         ? edge.sent
         : [...new Set(edge.sent.filter((message) => !from.messages.includes(message)))];
     const isSame = sent.length === 0 && merged(to) === edge.from;
-    // Most deliveries repeat an earlier one. Their owed steps are still tested.
+    // Most deliveries repeat an earlier one. Their required steps are still tested.
     if (isSame && this.mayRepeat(edge)) {
       this.noteUnverified(from, edge);
       return REFUSED;
@@ -694,10 +700,10 @@ export class LiveModel implements Running<number, Edge> {
     if (steps === undefined || this.repeatsTested.has(edge)) return;
     this.repeatsTested.add(edge);
 
-    const unowed = steps.filter((step) => !owed?.some(({ type }) => type === step.type));
+    const unrequired = steps.filter((step) => !owed?.some(({ type }) => type === step.type));
     const stays = (run: Run): boolean => run.state.every((value, i) => value === state[i]);
-    if (unowed.length === 0 || this.runsOf(state, edge).some(stays)) return;
-    for (const { type } of unowed) this.skippable.unverified.set(type, edge.type);
+    if (unrequired.length === 0 || this.runsOf(state, edge).some(stays)) return;
+    for (const { type } of unrequired) this.skippable.unverified.set(type, edge.type);
   }
 
   /**
@@ -884,15 +890,15 @@ export class LiveModel implements Running<number, Edge> {
    * With a network, only the messages of this action count. An older message could otherwise hide a
    * missing or wrong reply.
    */
-  private owed(edge: Edge, to: number): readonly OwedStep<number>[] {
+  private requiredSteps(edge: Edge, to: number): readonly RequiredStep<number>[] {
     const { owed, received, sent } = edge;
-    if (owed === undefined || this.owedTested.has(edge) || this.at(to).open !== undefined)
+    if (owed === undefined || this.requiredTested.has(edge) || this.at(to).open !== undefined)
       return NO_STEPS;
     this.reported.owed = true;
-    if (owed.length > 0) this.skippable.owing.add(edge.type);
+    if (owed.length > 0) this.skippable.requiring.add(edge.type);
     const steps = owed.flatMap((action) => this.steps.reported(action));
     if (!this.variables.hasNetwork) return steps;
-    this.owedTested.add(edge);
+    this.requiredTested.add(edge);
     const state = this.variables.withOnly(
       this.at(to).state,
       received === undefined ? sent : [received, ...sent],

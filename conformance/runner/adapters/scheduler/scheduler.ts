@@ -327,7 +327,7 @@ export class Scheduler implements Interceptor, Stepper {
   }
 
   /**
-   * Records taken or owed steps until the end of the group.
+   * Records taken or required steps until the end of the group.
    * @returns false if they are to be compared at once instead
    */
   report(kind: 'steps' | 'owed', steps: readonly Action[]): boolean {

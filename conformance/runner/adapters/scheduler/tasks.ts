@@ -160,8 +160,8 @@ export class Tasks {
   }
 
   /**
-   * The steps that all calls of the group owe. A step that only one call owes may be enabled again
-   * by the other call.
+   * The steps that all calls of the group require. A step that only one call requires may be
+   * enabled again by the other call.
    */
   owed(): readonly Action[] | undefined {
     const [first, ...others] = this.group.filter((task) => !task.isBackground);

@@ -282,7 +282,7 @@ Next == A \/ B`),
   });
 });
 
-describe('decisive guards', () => {
+describe('MC/DC coverage of guards', () => {
   const deciding = (body: string): readonly string[] =>
     covered(() => model(body)).flatMap((a) => a.guards.map((g) => `${g.text}: ${g.decides}`));
 

@@ -64,7 +64,7 @@ test('checking correct voting code over a simulated network visits as many state
   );
 });
 
-test('a reported step that the node ignores is a gap, even if its handler owes another step', async () => {
+test('a reported step that the node ignores is a gap, even if its handler requires another step', async () => {
   const binding = ballot();
   const { gaps } = await check(folder, {
     ...binding,
@@ -89,7 +89,7 @@ test('random walks over a network find a node that votes twice', async () => {
 
 test.each<[Bug, string]>([
   ['votes twice', 'guard is false:\n  Ballot.tla:9: vote[i] \\in {Nil, j}'],
-  // The first answer is still in the network, so only the owed step shows that the second is
+  // The first answer is still in the network, so only the required step shows that the second is
   // missing.
   ['answers once', 'The code must take Answer(n2, n1) after n2: Receive('],
   ['answers the wrong node', 'the specification can take it, but reaches another state'],

@@ -347,7 +347,7 @@ test('a callback of a wrapped function is not atomic, and a lock that polls with
   ]);
 });
 
-test('a step that both calls of a race owe must not be left enabled', async () => {
+test('a step that both calls of a race require must not be left enabled', async () => {
   const { divergence } = await check(folder, {
     spec: 'Fill.tla',
     relation: 'refines',

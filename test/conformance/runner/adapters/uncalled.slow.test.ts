@@ -62,7 +62,7 @@ type Options = Partial<Program> & Pick<LiveOptions, 'relation' | 'variants'>;
 
 function checked(spec: string, { relation, variants, ...program }: Program & Options) {
   const command = [process.execPath, 'adapter.cjs', JSON.stringify(program)];
-  // The adapter owes no steps.
+  // The adapter requires no steps.
   const accept = { skippable: ['Pause', 'Resume', 'Skip', 'Settle'] };
   return check(folder, { spec, relation, variants, command, accept, timeout: 60 });
 }

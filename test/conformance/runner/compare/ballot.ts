@@ -7,8 +7,8 @@ import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
 import type {
   Binding,
-  OwedStep,
   Refinement,
+  RequiredStep,
   SpecStep,
 } from '../../../../conformance/runner/compare/binding.ts';
 import type { Divergence } from '../../../../conformance/runner/compare/findings.ts';
@@ -126,7 +126,7 @@ export interface Plant {
   readonly next?: (s: Ballot, a: BallotAction) => Ballot | undefined;
   readonly claims?: Claims;
   /** The steps that the code must not skip. */
-  readonly owed?: (steps: Steps, a: BallotAction, to: Ballot) => readonly OwedStep<Ballot>[];
+  readonly owed?: (steps: Steps, a: BallotAction, to: Ballot) => readonly RequiredStep<Ballot>[];
   /** Properties of the code's own state, and requests that the code must ignore. */
   readonly properties?: Refinement<Ballot, BallotAction, string>['properties'];
   readonly strangers?: Refinement<Ballot, BallotAction, string>['strangers'];
@@ -182,7 +182,7 @@ export function ballotBinding(plant: Plant = {}): Binding<Ballot, BallotAction> 
         helpers: plant.helpers?.(t),
         properties: plant.properties,
         strangers: plant.strangers,
-        // Without a list of owed steps, the code would have to take every step.
+        // Without a list of required steps, the code would have to take every step.
         owed: (a, to) => plant.owed?.(steps, a, to) ?? [],
       };
     },

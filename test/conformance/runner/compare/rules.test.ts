@@ -1,6 +1,6 @@
 /**
  * Rules in a binding that go beyond the specification: properties of the code's state, and requests
- * from strangers that it must ignore.
+ * from unknown nodes that it must ignore.
  */
 import { describe, expect, test } from 'vitest';
 import { ballotDivergence, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
@@ -47,8 +47,8 @@ describe("properties of the code's own state", () => {
   });
 });
 
-describe('strangers', () => {
-  const stranger: Plant['strangers'] = (s) => [
+describe('invalid inputs', () => {
+  const invalid: Plant['strangers'] = (s) => [
     { in: s, action: { type: 'Request', n: 'n1', t: 9 } },
   ];
 
@@ -57,13 +57,13 @@ describe('strangers', () => {
       next: (s, a) => (a.type === 'Request' && a.t > 2 ? undefined : next(s, a)),
       claims,
     };
-    expect(checkBallot({ ...deaf, strangers: stranger })).toMatchObject({
+    expect(checkBallot({ ...deaf, strangers: invalid })).toMatchObject({
       verdict: 'identical',
       complete: true,
     });
     // Without `strangers`, the bug goes unnoticed, because no model contains such a request.
     expect(checkBallot()).toMatchObject({ verdict: 'identical', complete: true });
-    expect(ballotDivergence({ strangers: stranger })).toMatchObject({
+    expect(ballotDivergence({ strangers: invalid })).toMatchObject({
       rule: 'strangers',
       message: 'an invalid input changes something after Request(n1, 9)',
     });
@@ -74,7 +74,7 @@ describe('strangers', () => {
     expect(
       checkBallot({
         next: (s, a) => (a.type === 'Request' && a.t > 2 ? copy(s) : next(s, a)),
-        strangers: stranger,
+        strangers: invalid,
       }).verdict,
     ).toBe('identical');
   });

@@ -120,12 +120,12 @@ describe('anyBinding with the relation refines', () => {
       }),
     );
 
-  test('has the same rule, unless it lists its owed steps', async () => {
+  test('has the same rule, unless it lists its required steps', async () => {
     expect((await counter(3)).claim).toMatch(/^REFINES Checked every/);
     expect((await counter(2)).details).toContain("accept: { declined: ['Add'] },");
   });
 
-  test('must take every action of the specification, whatever it owes', async () => {
+  test('must take every action of the specification, whatever steps it requires', async () => {
     const { verdict, gaps } = await counter(2, { accept: { skippable: ['Up'] } }, () => []);
     expect([verdict, gaps]).toEqual(['incomplete', expect.arrayContaining(['untaken Reset'])]);
   });

@@ -240,7 +240,7 @@ describe('pure code with several actions for one step', () => {
     expect(out).toMatch(/^CHANGED/m);
   });
 
-  test('fails a quick review if it now reacts to a stranger', async () => {
+  test('fails a quick review if it now reacts to an invalid input', async () => {
     const out = await review(pure().edit(inCode('at < 0', 'false')), '--quick');
     expect(out).toMatch(/^REFUTED/m);
     expect(out).not.toContain('only the specification has');

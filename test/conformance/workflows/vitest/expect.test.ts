@@ -131,7 +131,7 @@ describe('incomplete comparisons', () => {
     }
   });
 
-  test('a refinement test with owed steps cannot verify that every guard is sometimes false, so asking for that fails and names the command that can', async () => {
+  test('a refinement test with required steps cannot verify that every guard is sometimes false, so asking for that fails and names the command that can', async () => {
     const refines = binding({
       relation: 'refines',
       refinement: (t, constant) => ({ ...binding().refinement(t, constant), owed: () => [] }),

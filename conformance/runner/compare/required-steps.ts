@@ -3,7 +3,7 @@
  * code's action.
  */
 import { none, type Tagged } from '../../../src/core/index.ts';
-import type { OwedStep } from './binding.ts';
+import type { RequiredStep } from './binding.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import type { StepLabel } from './labels.ts';
 import type { Pair } from './paired-states.ts';
@@ -13,7 +13,7 @@ import type { LeftOut, Sides } from './sides.ts';
 /** Returns the states that the specification reaches by the steps with this label. */
 type After = (from: SpecState, label: number) => readonly SpecState[];
 
-/** An owed step that the model has, and that is not waived. */
+/** A required step that the model has, and that is not waived. */
 interface Due<S> {
   readonly step: StepLabel;
   readonly in: S | undefined;
@@ -25,7 +25,7 @@ interface Due<S> {
 const CACHE_SIZE = 1 << 14;
 const KEPT_LISTS = 1 << 12;
 
-export class OwedSteps<S, A extends Tagged> {
+export class RequiredSteps<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
   private readonly after: After;
   /**
@@ -57,9 +57,9 @@ export class OwedSteps<S, A extends Tagged> {
     // Consecutive steps are often tested in the same state, so its pair is reused.
     let judged = to;
     let last: Due<S> | undefined;
-    const owed = sides.refinement.owed?.(action, to.state, from.state) ?? none();
-    if (owed.length > 0) sides.skippable?.owing.add(action.type);
-    for (const due of this.due(owed, taken)) {
+    const required = sides.refinement.owed?.(action, to.state, from.state) ?? none();
+    if (required.length > 0) sides.skippable?.requiring.add(action.type);
+    for (const due of this.due(required, taken)) {
       if (due.in !== last?.in || due.replacing !== last?.replacing) {
         const state = due.in ?? to.state;
         const wanted = due.replacing === undefined ? state : { ...state, ...due.replacing };
@@ -73,18 +73,18 @@ export class OwedSteps<S, A extends Tagged> {
     return undefined;
   }
 
-  private due(list: readonly OwedStep<S>[], taken: readonly StepLabel[]): readonly Due<S>[] {
+  private due(list: readonly RequiredStep<S>[], taken: readonly StepLabel[]): readonly Due<S>[] {
     const { sides } = this;
     const known = this.lists.get(list);
     if (known?.taken === taken) return known.due;
     const due: Due<S>[] = [];
-    for (const owed of list) {
-      const step = sides.owedLabel(owed);
-      if (step.label >= 0 && !this.isWaived(owed, taken))
+    for (const required of list) {
+      const step = sides.requiredLabel(required);
+      if (step.label >= 0 && !this.isWaived(required, taken))
         due.push({
           step,
-          in: owed.in,
-          replacing: owed.replacing,
+          in: required.in,
+          replacing: required.replacing,
           decider: sides.deciderOf(step.label),
         });
     }
@@ -104,9 +104,9 @@ export class OwedSteps<S, A extends Tagged> {
     return after;
   }
 
-  private isWaived({ unless = none() }: OwedStep<S>, taken: readonly StepLabel[]): boolean {
+  private isWaived({ unless = none() }: RequiredStep<S>, taken: readonly StepLabel[]): boolean {
     for (const step of unless) {
-      const { label } = this.sides.owedLabel(step);
+      const { label } = this.sides.requiredLabel(step);
       for (const t of taken) if (t.label === label) return true;
     }
     return false;

@@ -1,6 +1,6 @@
-/** Owed steps are the specification steps that multi-step code must not skip. */
+/** Required steps are the specification steps that multi-step code must not skip. */
 import { describe, expect, test } from 'vitest';
-import type { OwedStep } from '../../../../conformance/runner/compare/binding.ts';
+import type { RequiredStep } from '../../../../conformance/runner/compare/binding.ts';
 import { divergenceText } from '../../../../conformance/runner/report/text.ts';
 import {
   type Ballot,
@@ -29,8 +29,8 @@ const votes: NonNullable<Plant['owed']> = (steps, a) => [steps.vote(a.n)];
 const raises: NonNullable<Plant['owed']> = (steps, a, to) =>
   a.type === 'Request' && nodeOf(to, a.n).term === 0 ? [steps.raise(a.n, a.t)] : [];
 
-describe('owed steps', () => {
-  test('a node that never votes still refines its specification if its list of owed steps is empty', () => {
+describe('required steps', () => {
+  test('a node that never votes still refines its specification if its list of required steps is empty', () => {
     expect(checkBallot(mute)).toMatchObject({ verdict: 'identical', complete: true });
   });
 
@@ -109,7 +109,7 @@ describe('owed steps', () => {
   });
 
   test('a step of a shared, frozen list is waived only for the actions that took it', () => {
-    let list: readonly OwedStep<Ballot>[] | undefined;
+    let list: readonly RequiredStep<Ballot>[] | undefined;
     const owed: Plant['owed'] = (steps, a, to) => {
       // The list is first returned for an action that takes the step, so that a cached waiver would
       // hide the later skip.
@@ -125,7 +125,7 @@ describe('owed steps', () => {
   });
 
   test('a list that the binding changes in place is read again', () => {
-    const list: OwedStep<Ballot>[] = [];
+    const list: RequiredStep<Ballot>[] = [];
     const owed: Plant['owed'] = (steps, a, to) => {
       list.length = 0;
       if (a.type === 'Repaint' && nodeOf(to, a.n).term > 0) list.push(steps.vote(a.n));
