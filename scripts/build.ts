@@ -52,7 +52,7 @@ await refresh(root, PROGRAM, async () => {
   const { BUILD_RECORD, BUILT } = await import('../conformance/support/build-record.ts');
   const { bundle, compilerFiles, declarations, mainModule, readSources, smallScript } =
     await import('./build/bundle.ts');
-  const { buildRecord } = await import('./build/digests.ts');
+  const { buildRecord } = await import('./build/hashes.ts');
 
   const sources = readSources(root);
   const included = new Set<string>();

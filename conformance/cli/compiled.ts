@@ -44,8 +44,8 @@ export function loadCompiled<M>(
 ): Compiled<M> {
   // The build writes only ASCII, which needs no decoding.
   const code = readFileSync(file, 'latin1');
-  // V8 checks only the script's length against the cache, so the file name includes the digest at
-  // the start of the script.
+  // V8 checks only the script's length against the cache, so the file name includes the hash at the
+  // start of the script.
   const kept = join(folder, `${code.slice(2, 18)}-${process.arch}-${process.versions.v8}`);
   // The last byte counts the runs that have added to the cache.
   const content = contentOf(kept);

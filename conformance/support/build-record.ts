@@ -13,8 +13,8 @@ export function sha256(data: string | Uint8Array): string {
 /** The folders of Lockstep's `dist/` that the commands run. Other packages are taken whole. */
 export const BUILT: readonly string[] = ['src', 'conformance', 'chunks'];
 
-/** A digest of the JavaScript in a package's `dist/`. */
-export function distDigest(root: string, folders: readonly string[] = ['.']): string {
+/** A hash of the JavaScript in a package's `dist/`. */
+export function distHash(root: string, folders: readonly string[] = ['.']): string {
   const below = (folder: string): readonly string[] =>
     readdirSync(join(root, 'dist', folder), { recursive: true, encoding: 'utf8' }).map((name) =>
       join(folder, name),
@@ -31,13 +31,13 @@ export function distDigest(root: string, folders: readonly string[] = ['.']): st
 }
 
 /**
- * The build writes this file. Its digests of the sources tell the protocols apart, which the
- * bundled files do not.
+ * The build writes this file. Its hashes of the sources tell the protocols apart, which the bundled
+ * files do not.
  */
-export const BUILD_RECORD = 'dist/digests.json';
+export const BUILD_RECORD = 'dist/hashes.json';
 
 export interface BuildRecord {
-  /** The `distDigest` of the files that were built from these sources. */
+  /** The `distHash` of the files that were built from these sources. */
   readonly built: string;
   readonly engine: string;
   readonly protocols: Readonly<Record<string, string>>;

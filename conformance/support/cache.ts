@@ -2,7 +2,7 @@
  * The result cache, which is the folder of `--cache`.
  *
  * Most commits affect few models, but a pass that is reused after a relevant edit is a false pass.
- * So nothing is ever invalidated. Each result is a file that is named after a digest of everything
+ * So nothing is ever invalidated. Each result is a file that is named after a hash of everything
  * that the result depends on. For one model of `conform pool.binding.ts`, that is:
  *
  *     the options of the run                            the caller of `entry`
@@ -10,7 +10,7 @@
  *     Pool.cfg, Pool.tla and each lookup of a module    `modelInputs`
  *     the binding, pool.ts and all their imports        `codeInputs`
  *
- * After an edit to pool.ts, the digest names a file that does not exist, and the model runs again.
+ * After an edit to pool.ts, the hash names a file that does not exist, and the model runs again.
  * The inputs are found before the run, because watching a run would miss the files that it looked
  * for and did not find.
  *
@@ -100,7 +100,7 @@ export class ResultCache {
     const known = inputs.filter((one) => typeof one !== 'string');
     // Results contain commands for the user to run.
     const key = sha256(
-      toPortable(this.cwd, [options, lockstepCommand(), known.map(({ digest }) => digest)]),
+      toPortable(this.cwd, [options, lockstepCommand(), known.map(({ hash }) => hash)]),
     );
     const file = join(this.folder, `${key}.lockstep`);
 

@@ -24,7 +24,7 @@ export {
   writeWhole,
 } from './files.ts';
 export { git } from './git.ts';
-export { buildInputs, type Inputs, inputsOf, loadedDigest } from './inputs.ts';
+export { buildInputs, type Inputs, inputsOf, loadedHash } from './inputs.ts';
 export { MemoryWatchdog, usableMemory } from './memory.ts';
 export {
   checkReplaceable,

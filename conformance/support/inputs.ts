@@ -5,16 +5,16 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join, sep } from 'node:path';
 import { getOrCompute } from '../checker/index.ts';
-import { BUILD_RECORD, BUILT, type BuildRecord, distDigest, sha256 } from './build-record.ts';
+import { BUILD_RECORD, BUILT, type BuildRecord, distHash, sha256 } from './build-record.ts';
 import { folderOfProtocol, packageOf } from './package.ts';
 import { isBuilt } from './threads.ts';
 
 /**
- * A digest, and the change times of the files that it covers. A string instead says why the inputs
+ * A hash, and the change times of the files that it covers. A string instead says why the inputs
  * are not all known.
  */
 export type Inputs =
-  | { readonly digest: string; readonly times: ReadonlyMap<string, number | undefined> }
+  | { readonly hash: string; readonly times: ReadonlyMap<string, number | undefined> }
   | string;
 
 /** Like `JSON.stringify`, for data with maps. */
@@ -41,7 +41,7 @@ export function changeTime(file: string): number | undefined {
 /** @param data plain data, which includes the content of `files` @param files absolute paths */
 export function inputsOf(cwd: string, data: unknown, files: readonly string[] = []): Inputs {
   return {
-    digest: sha256(toPortable(cwd, data)),
+    hash: sha256(toPortable(cwd, data)),
     times: new Map(files.map((file) => [file, changeTime(file)])),
   };
 }
@@ -66,35 +66,35 @@ export function fromPortable(cwd: string, portable: string): string {
   return marks(cwd).reduce((text, [path, mark]) => text.replaceAll(mark, () => path), portable);
 }
 
-const digests = new Map<string, string>();
+const hashes = new Map<string, string>();
 
-/** A package's `distDigest`. It is computed once, because a process loads a module only once. */
-export function loadedDigest(root: string, folders?: readonly string[]): string {
-  return getOrCompute(digests, root, () => distDigest(root, folders));
+/** A package's `distHash`. It is computed once, because a process loads a module only once. */
+export function loadedHash(root: string, folders?: readonly string[]): string {
+  return getOrCompute(hashes, root, () => distHash(root, folders));
 }
 
 /** The installed packages that resolve a binding's imports or run a protocol. */
-function dependencyDigests(): readonly (string | undefined)[] {
+function dependencyHashes(): readonly (string | undefined)[] {
   return ['immer', 'ts-pattern', 'jiti'].map((name) => {
     const folders = createRequire(import.meta.url).resolve.paths(name) ?? [];
     const root = folders
       .map((folder) => join(folder, name))
       .find((folder) => existsSync(join(folder, 'dist')));
-    return root && loadedDigest(root);
+    return root && loadedHash(root);
   });
 }
 
 /**
- * Lockstep's own code. The digests of the sources are the same on every machine that builds them.
+ * Lockstep's own code. The hashes of the sources are the same on every machine that builds them.
  */
-export function buildDigest(): string {
+export function buildHash(): string {
   const { root } = packageOf();
   const file = join(root, BUILD_RECORD);
   if (!isBuilt() || !existsSync(file)) return 'not built';
   const { built, ...sources }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
-  return loadedDigest(root, BUILT) === built
+  return loadedHash(root, BUILT) === built
     ? sha256(JSON.stringify(sources))
-    : loadedDigest(root, BUILT);
+    : loadedHash(root, BUILT);
 }
 
 /**
@@ -106,7 +106,7 @@ export function buildInputs(cwd: string, protocol?: string): Inputs {
   const file = join(root, BUILD_RECORD);
   if (!isBuilt() || !existsSync(file)) return 'Lockstep does not run from a complete build';
   const { built, engine, protocols }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
-  const running = loadedDigest(root, BUILT);
+  const running = loadedHash(root, BUILT);
   const own = protocol && (protocols[folderOfProtocol(protocol)] ?? running);
   const node = [
     process.version,
@@ -118,7 +118,7 @@ export function buildInputs(cwd: string, protocol?: string): Inputs {
   // The record does not describe a build that was patched afterwards.
   return inputsOf(
     cwd,
-    [running === built ? [engine, own] : running, dependencyDigests(), node],
+    [running === built ? [engine, own] : running, dependencyHashes(), node],
     [file],
   );
 }

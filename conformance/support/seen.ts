@@ -7,7 +7,7 @@ import { basename, join, resolve } from 'node:path';
 import { sha256 } from './build-record.ts';
 import { attempt } from './collections.ts';
 import { isRegularFile, pathIn } from './files.ts';
-import { buildDigest } from './inputs.ts';
+import { buildHash } from './inputs.ts';
 import { packageOf } from './package.ts';
 
 /** Inputs of a run. */
@@ -18,51 +18,51 @@ export interface Read {
   readonly unknown: readonly string[];
 }
 
-type Digest = readonly [name: string, digest: string];
+type NamedHash = readonly [name: string, hash: string];
 
 export interface Seen extends Pick<Read, 'unknown'> {
   /** The files of the project, by their path from the current folder. */
-  readonly own: readonly Digest[];
+  readonly own: readonly NamedHash[];
   /** All other inputs. */
-  readonly others: readonly Digest[];
+  readonly others: readonly NamedHash[];
 }
 
 /**
  * Returns undefined if there is no such file. Line endings do not count, because git may change
  * them on checkout.
  */
-function fileDigest(file: string): string | undefined {
+function fileHash(file: string): string | undefined {
   return attempt(() =>
     isRegularFile(file) ? sha256(readFileSync(file, 'latin1').replaceAll('\r\n', '\n')) : undefined,
   );
 }
 
-function shippedDigest(): string {
+function shippedHash(): string {
   const folder = join(packageOf().root, 'spec');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
     /\.(tla|cfg)$/.test(name),
   );
-  const digests = names.map((name) => fileDigest(join(folder, name)));
-  return sha256(digests.sort().join());
+  const hashes = names.map((name) => fileHash(join(folder, name)));
+  return sha256(hashes.sort().join());
 }
 
-/** Call this before the run, so that the result is never newer than its digests. */
+/** Call this before the run, so that the result is never newer than its hashes. */
 export function seenIn(cwd: string, reads: readonly Read[]): Seen {
   const own = new Map<string, string>();
-  const others: Digest[] = [];
+  const others: NamedHash[] = [];
   const real = realpathSync(cwd);
   for (const file of new Set(
     reads.flatMap(({ files }) => files.map((path) => resolve(cwd, path))),
   )) {
-    const digest = fileDigest(file);
-    if (digest === undefined) continue;
+    const hash = fileHash(file);
+    if (hash === undefined) continue;
     const path = pathIn(cwd, file) ?? pathIn(real, file);
     // Libraries and packages may be installed anywhere.
     if (path === undefined || path.split('/').includes('node_modules'))
-      others.push([basename(file), digest]);
-    else own.set(path, digest);
+      others.push([basename(file), hash]);
+    else own.set(path, hash);
   }
-  others.push(["Lockstep's build", buildDigest()], ["Lockstep's specifications", shippedDigest()]);
+  others.push(["Lockstep's build", buildHash()], ["Lockstep's specifications", shippedHash()]);
   return { own: [...own], others, unknown: reads.flatMap(({ unknown }) => unknown) };
 }
 
@@ -92,7 +92,7 @@ export function differingInputs(a: Seen, b: Seen): readonly string[] {
  * The files that are different in this folder now. A machine that only merges need not have them.
  */
 export function changedSince(cwd: string, { own }: Seen): readonly string[] {
-  return own.flatMap(([path, digest]) =>
-    (fileDigest(resolve(cwd, path)) ?? digest) === digest ? [] : path,
+  return own.flatMap(([path, hash]) =>
+    (fileHash(resolve(cwd, path)) ?? hash) === hash ? [] : path,
   );
 }

@@ -6,8 +6,8 @@ import { dirname, join, parse } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { withLock } from './lock.ts';
 import {
-  inputDigest,
   inputFiles,
+  inputHash,
   type Part,
   type Stamp,
   type State,
@@ -53,7 +53,7 @@ export async function refresh(
     // Without a stamp, an interrupted build is not used, even if the edit is undone later.
     rmSync(file, { force: true });
     const times = changeTimes(root, part);
-    const used = { inputs: inputDigest(root, part), tools: toolVersions(root) };
+    const used = { inputs: inputHash(root, part), tools: toolVersions(root) };
     const built = await build(state);
     isOvertaken = changeTimes(root, part) !== times;
     if (isOvertaken) return;
@@ -78,7 +78,7 @@ function restart(): void {
   process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
 }
 
-/** Unlike a digest, the times also reveal an edit that the build read, and that was then undone. */
+/** Unlike a hash, the times also reveal an edit that the build read, and that was then undone. */
 function changeTimes(root: string, part: Part): string {
   return inputFiles(root, part)
     .map((path) => `${path} ${statusOf(root, path)?.ctimeMs}`)

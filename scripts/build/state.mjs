@@ -2,7 +2,7 @@
  * Decides whether a part of `dist/` was built from the sources as they are now. Every command in a
  * clone asks this first, so it is plain JavaScript, which loads without a compiler.
  *
- * A finished build leaves a stamp with a digest of its inputs. The digest covers their contents,
+ * A finished build leaves a stamp with a hash of its inputs. The hash covers their contents,
  * because modification times are wrong in both directions: `git checkout` changes them without an
  * edit, and `cp -p` keeps them despite one.
  */
@@ -23,7 +23,7 @@ import { join } from 'node:path';
 
 /**
  * @typedef {object} Stamp
- * @property {string} inputs the result of `inputDigest`
+ * @property {string} inputs the result of `inputHash`
  * @property {Record<string, string>} tools the result of `toolVersions`
  * @property {Record<string, number | undefined>} sizes the size of each built file
  * @property {boolean} isPartial whether the build left out an optional stage
@@ -82,7 +82,7 @@ export function inputFiles(root, { script, folders, source, excluded }) {
  * @param {Part} part
  * @returns {string}
  */
-export function inputDigest(root, part) {
+export function inputHash(root, part) {
   const hash = createHash('sha256');
   for (const path of inputFiles(root, part)) {
     const content = readFileSync(join(root, path));
@@ -118,7 +118,7 @@ export function stateOf(root, part) {
   /** @type {Stamp | undefined} */
   const stamp = readJson(join(root, part.stamp));
   if (stamp?.sizes === undefined) return 'missing';
-  if (stamp.inputs !== inputDigest(root, part)) return 'stale';
+  if (stamp.inputs !== inputHash(root, part)) return 'stale';
 
   // A removed tool is no change, so that a build still runs after `npm prune --omit=dev`.
   const tools = Object.entries(toolVersions(root));

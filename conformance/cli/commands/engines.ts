@@ -65,7 +65,7 @@ export function registerEngines(program: Command, host: Host): void {
     .option(
       '--sha256 <hash>',
       'with tlc and --from: install the build with this checksum, and prefer it to the pinned version',
-      digest,
+      hash,
     )
     .addOption(jsonOption())
     .action(async (tool: ToolName | 'all', flags: InstallFlags) =>
@@ -81,7 +81,7 @@ export function registerEngines(program: Command, host: Host): void {
     .action(async (flags: JsonFlag) => host.exit(await doctor(host, flags.json === true)));
 }
 
-function digest(text: string): string {
+function hash(text: string): string {
   const [, digits] = /^(?:sha256:)?([0-9a-f]{64})$/.exec(text.toLowerCase()) ?? [];
   if (digits === undefined)
     throw usageError(`--sha256 needs 64 hexadecimal digits, not ${JSON.stringify(text)}`);

@@ -18,8 +18,8 @@ import { usableMemory } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import {
   checkCheckpointFolder,
-  digestOf,
   hasCheckpoint,
+  inputHash,
   openCheckpoint,
   removeCheckpoint,
   restoreCheckpointValues,
@@ -162,7 +162,7 @@ function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | 
     checkpointEvery: every = MINUTE,
   } = options;
   if (folder === undefined) return undefined;
-  const digest = digestOf(sources, { checkDeadlock });
+  const digest = inputHash(sources, { checkDeadlock });
   // It is opened first, because a damaged file could be mistaken for a file of the user.
   const opened = resume ? openCheckpoint(folder, digest) : undefined;
   checkCheckpointFolder(folder);

@@ -26,7 +26,7 @@ export const SUBFOLDERS: readonly string[] = ['a', 'b'];
 /** The metadata of a checkpoint. */
 export interface CheckpointHead {
   readonly format: number;
-  /** See `digestOf`. */
+  /** See `inputHash`. */
   readonly digest: string;
   readonly layout: Layout;
   /** Whether the search began in format 1, and so keeps that format's fingerprints. */

@@ -77,7 +77,7 @@ export interface SearchParts {
 }
 
 /** Hashes a model's sources and the options that affect the counts. */
-export function digestOf(
+export function inputHash(
   sources: ModelSources,
   options: Readonly<Record<string, unknown>>,
 ): string {

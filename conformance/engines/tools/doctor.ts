@@ -42,7 +42,7 @@ export interface Finding {
   readonly origin?: Found['origin'];
   /** The version that the program reports. */
   readonly version?: string;
-  /** Whether its files match the lock file, or the digest that the user gave at installation. */
+  /** Whether its files match the lock file, or the hash that the user gave at installation. */
   readonly checksum?: 'as pinned' | 'not the pinned one';
   /** A known fault of a version that otherwise works. */
   readonly warning?: string;
@@ -263,12 +263,12 @@ async function install(
  * intact.
  */
 export async function damageOf(folder: string, tool: PinnedTool): Promise<string | undefined> {
-  for (const [file, digest] of Object.entries(tool.files)) {
+  for (const [file, hash] of Object.entries(tool.files)) {
     const path = join(folder, file);
     if (!isRegularFile(path)) return `there is no ${file}`;
     try {
       const found = await sha256OfFile(path);
-      if (found !== digest) return `the SHA-256 of ${file} is ${found} and must be ${digest}`;
+      if (found !== hash) return `the SHA-256 of ${file} is ${found} and must be ${hash}`;
     } catch (error) {
       return `${file} cannot be read: ${reason(error)}`;
     }

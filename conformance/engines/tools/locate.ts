@@ -151,7 +151,7 @@ function classPath(text: string): string {
 
 /**
  * Returns the pinned version's folder if all its files exist. Only `lockstep engines doctor`
- * verifies their digests.
+ * verifies their hashes.
  */
 function locateInstalled(env: Environment, name: ToolName, tool: PinnedTool): string | undefined {
   const folder = toolFolder(enginesFolder(env), name, tool);
@@ -161,7 +161,7 @@ function locateInstalled(env: Environment, name: ToolName, tool: PinnedTool): st
 }
 
 /**
- * A build of TLC that the user pins. The jar is named after its digest, so that
+ * A build of TLC that the user pins. The jar is named after its hash, so that
  * `lockstep engines doctor` can verify it later.
  */
 export function ownTlc(sha256: string, { size: _, ...pinned }: PinnedTool): PinnedTool {
@@ -191,7 +191,7 @@ export interface PinnedTool {
   readonly title: string;
   readonly version: string;
   readonly url: string;
-  /** The digest of the download, in lower-case hexadecimal digits. */
+  /** The hash of the download, in lower-case hexadecimal digits. */
   readonly sha256: string;
   /** The size of the download in bytes, if known. */
   readonly size?: number;
@@ -204,7 +204,7 @@ export interface PinnedTool {
   readonly unpack: 'file' | 'tgz';
   /** The SHA-256 of each file that an installation must contain, by path. */
   readonly files: Readonly<Record<string, string>>;
-  /** Where the digests come from. */
+  /** Where the hashes come from. */
   readonly note: string;
   /** Set for a build that the user pins. Only one is installed at a time. */
   readonly isOwn?: true;

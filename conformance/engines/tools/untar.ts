@@ -4,7 +4,7 @@ import { InstallError } from './download.ts';
 
 /**
  * Unpacks an archive into an existing folder, without the archive's top-level folder. There is no
- * size limit, because the caller has verified the archive's digest.
+ * size limit, because the caller has verified the archive's hash.
  * @throws InstallError if the archive is damaged, or contains a link, a device, a repeated name or
  *   a name that escapes the folder
  */

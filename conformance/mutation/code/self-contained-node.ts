@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import type { Node } from 'typescript';
 import { declaredFormat, Emitter, isTypeScript, Resolver } from '../../runner/index-node.ts';
 import { decodeText, messageOf } from '../../support/index.ts';
-import { BUILT, type Inputs, inputsOf, loadedDigest, pathIn } from '../../support/index-node.ts';
+import { BUILT, type Inputs, inputsOf, loadedHash, pathIn } from '../../support/index-node.ts';
 import { type Compiler, loadCompiler } from './sources-node.ts';
 
 /**
@@ -118,8 +118,8 @@ export function escapeIn(
 const PURE =
   /^(immer|immutable|ts-pattern)$|^(lockstep-consensus)\/(live|conformance|tla|itf|core|system|replica|client|storage|(multi-)?paxos|(basic-)?(pull-)?raft)$/;
 
-/** The digest of a pure package, or undefined if the specifier or its file belongs to none. */
-function pureDigest(specifier: string, file: string): string | undefined {
+/** The hash of a pure package, or undefined if the specifier or its file belongs to none. */
+function pureHash(specifier: string, file: string): string | undefined {
   const [, other, own] = PURE.exec(specifier) ?? [];
   let root = dirname(file);
   while (!existsSync(join(root, 'package.json')) && root !== dirname(root)) root = dirname(root);
@@ -127,7 +127,7 @@ function pureDigest(specifier: string, file: string): string | undefined {
     return undefined;
   const { name } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   return name === (other ?? own)
-    ? loadedDigest(root, own === undefined ? undefined : BUILT)
+    ? loadedHash(root, own === undefined ? undefined : BUILT)
     : undefined;
 }
 
@@ -159,9 +159,9 @@ export async function codeInputs(cwd: string, path: string): Promise<Inputs> {
         if (specifier.split('/')[0] === 'lockstep-consensus' && !PURE.test(specifier)) return false;
         const found = resolver.locate(specifier, file, isRequired)?.file;
         if (found === undefined) return false;
-        const digest = pureDigest(specifier, found);
-        if (digest === undefined) files.add(found);
-        imported.set(specifier, digest ?? relative(cwd, found));
+        const hash = pureHash(specifier, found);
+        if (hash === undefined) files.add(found);
+        imported.set(specifier, hash ?? relative(cwd, found));
         return true;
       };
       if (!/\.([cm]?[jt]s|json)$/.test(file)) return `the code imports ${relative(cwd, file)}`;

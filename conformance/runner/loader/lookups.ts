@@ -7,14 +7,14 @@ import type { ModuleResolutionHost } from 'typescript';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { isRegularFile, readTextFile, sha256 } from '../../support/index-node.ts';
 import type { ModuleCache } from './module-cache.ts';
-import { outlineDigest } from './outline.ts';
+import { outlineHash } from './outline.ts';
 
-/** `outline` gives a module's text too, but only a change of its outline changes the digest. */
+/** `outline` gives a module's text too, but only a change of its outline changes the hash. */
 export type Question =
   | readonly [kind: 'text' | 'outline' | 'file' | 'real' | 'module', path: string]
   | readonly [kind: 'import' | 'require', from: string, specifier: string];
 
-/** Questions, each with a digest of its answer. */
+/** Questions, each with a hash of its answer. */
 export type Lookups = readonly (readonly [Question, string])[];
 
 /** The questions that the file system alone cannot answer. */
@@ -35,7 +35,7 @@ export interface Recorder {
 
 interface Answer {
   readonly value: string | undefined;
-  readonly digest: string;
+  readonly hash: string;
 }
 
 /** Answers each question once, so it does not notice later edits. */
@@ -50,7 +50,7 @@ export class Answers {
   }
 
   isCurrent(lookups: Lookups): boolean {
-    return lookups.every(([question, digest]) => this.answer(question).digest === digest);
+    return lookups.every(([question, hash]) => this.answer(question).hash === hash);
   }
 
   recorder(): Recorder {
@@ -67,17 +67,17 @@ export class Answers {
         fileExists: (path) => ask('file', path) !== undefined,
         realpath: (path) => ask('real', path) ?? path,
       },
-      lookups: () => [...asked].map(([{ digest }, question]) => [question, digest]),
+      lookups: () => [...asked].map(([{ hash }, question]) => [question, hash]),
     };
   }
 
   private answer(question: Question): Answer {
     return getOrCompute(this.known, JSON.stringify(question), () => {
       const value = attempt(() => this.lookUp(question));
-      if (value === undefined) return { value, digest: '' };
+      if (value === undefined) return { value, hash: '' };
       const [kind, path] = question;
-      const digest = kind === 'outline' ? outlineDigest(path, value, this.cache) : sha256(value);
-      return { value, digest };
+      const hash = kind === 'outline' ? outlineHash(path, value, this.cache) : sha256(value);
+      return { value, hash };
     });
   }
 

@@ -36,7 +36,7 @@ export function moduleCacheIn(root: string): ModuleCache {
     cache.prune(MAX_BYTES);
   });
   return <T>(key: unknown): Slot<T> => {
-    // The digest keeps the paths absolute.
+    // The hash keeps the paths absolute.
     const entry = cache.entry<{ readonly value: T }>(sha256(JSON.stringify([root, build, key])));
     const keep = (value: T): void => {
       prepareFolder();

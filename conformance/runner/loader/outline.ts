@@ -9,8 +9,8 @@ import { loadCompiler } from './compiler.ts';
 import type { ModuleCache } from './module-cache.ts';
 import { someNode } from './syntax.ts';
 
-/** The digest is cached, so that unchanged modules do not load the compiler. */
-export function outlineDigest(path: string, text: string, cache: ModuleCache): string {
+/** The hash is cached, so that unchanged modules do not load the compiler. */
+export function outlineHash(path: string, text: string, cache: ModuleCache): string {
   const slot = cache<string>(['outline', extname(path), text]);
   if (slot.found !== undefined) return slot.found;
 
@@ -26,9 +26,9 @@ export function outlineDigest(path: string, text: string, cache: ModuleCache): s
     at = body.end;
   };
   visit(ts.createSourceFile(path, text, ts.ScriptTarget.Latest));
-  const digest = sha256(JSON.stringify([...kept, text.slice(at)]));
-  slot.keep(digest);
-  return digest;
+  const hash = sha256(JSON.stringify([...kept, text.slice(at)]));
+  slot.keep(hash);
+  return hash;
 }
 
 /**

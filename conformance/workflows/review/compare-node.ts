@@ -136,7 +136,7 @@ function withOneVersion(job: ModelJob, version: Version): ModelJob {
 function confirmed(model: ModelReview, alone: ModelReview, version: Version): ModelReview {
   if (!alone.complete && alone.refuted === 0)
     return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
-  if (alone.digests.after === model.digests[version] && alone.refuted === 0) return model;
+  if (alone.hashes.after === model.hashes[version] && alone.refuted === 0) return model;
   return { ...model, complete: false, leftOut: SHARED_STATE };
 }
 

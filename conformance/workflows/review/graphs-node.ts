@@ -10,9 +10,9 @@ import type { StateLink, StepDifference } from '../../explorer/index.ts';
 import { isChild, isLive, KEY_IS_WRONG } from '../../runner/index-node.ts';
 import { type Bound, blameOldVersion, identityIn, modelIn, withCode } from './bounds-node.ts';
 import { search } from './check-node.ts';
-import { digestOf } from './digest.ts';
 import { type Comparing, comparing, endIn, shownChanges } from './examples-node.ts';
 import { type ExploreOptions, explore, type Graph, orderMatters, type Way } from './graph.ts';
+import { hashOf } from './graph-hash.ts';
 import {
   type ModelChange,
   type ModelJob,
@@ -78,9 +78,9 @@ export class GraphComparison {
       complete:
         hasPassed && !isChildChanged && !this.isTimeUp && graphs.every((graph) => graph.complete),
       changes,
-      digests: {
-        before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]),
-        after: this.digest(own),
+      hashes: {
+        before: this.hash(pairs.find(([side]) => side !== 'specification')?.[1]),
+        after: this.hash(own),
       },
       refuted: own?.refuted.size ?? 0,
       leftOut:
@@ -93,10 +93,10 @@ export class GraphComparison {
     };
   }
 
-  private digest(graph: Graph | undefined): string | undefined {
+  private hash(graph: Graph | undefined): string | undefined {
     if (graph?.complete !== true || !this.job.mayShareState) return undefined;
     const { labels, now } = this.versions;
-    return digestOf(graph, labels, (variables) => now.model.heap.hashOfA(variables));
+    return hashOf(graph, labels, (variables) => now.model.heap.hashOfA(variables));
   }
 
   /** The graphs cannot show a change that depends on new state outside the key. */

@@ -156,7 +156,7 @@ export interface ModelReview {
   readonly reached?: readonly number[] | undefined;
   readonly changes: readonly ModelChange[];
   /** Identifies the steps of each version's code, for a comparison with another thread. */
-  readonly digests: { readonly before?: string | undefined; readonly after?: string | undefined };
+  readonly hashes: { readonly before?: string | undefined; readonly after?: string | undefined };
   /** The actions that the version under review takes. */
   readonly taken: readonly string[];
   /** The checks of the old binding that the new one lacks, such as `strangers`. */
@@ -209,5 +209,5 @@ export interface Violated {
 export function emptyReview(name: string, binding: string, method: Method = 'search'): ModelReview {
   const counts = { states: 0, transitions: 0, depth: 0, refuted: 0, seconds: 0 };
   const state = { hasPassed: false, complete: false };
-  return { name, binding, method, ...counts, ...state, changes: [], digests: {}, taken: [] };
+  return { name, binding, method, ...counts, ...state, changes: [], hashes: {}, taken: [] };
 }

@@ -265,7 +265,7 @@ class ModelTest {
     const hasChild = [before, after].some(isChild);
     const code = job.compares.code && !hasChild;
     const leftOut = job.compares.code && hasChild ? ONLY_NEW : undefined;
-    if (!code && !job.compares.spec) return { leftOut, digests: { after: this.digest(own) } };
+    if (!code && !job.compares.spec) return { leftOut, hashes: { after: this.hash(own) } };
     const [old, now] = await boundAlike(job, before, after, own.version);
     const versions = comparing(old, now, labels);
     const changes = new SampledChanges({
@@ -286,13 +286,13 @@ class ModelTest {
     return {
       changes: changes.all(earlier?.result.verdict === 'identical'),
       removedChecks: removedChecks(old, now),
-      digests: { before: earlier && this.digest(earlier), after: this.digest(own) },
+      hashes: { before: earlier && this.hash(earlier), after: this.hash(own) },
       leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut,
     };
   }
 
   /** Uses texts and hashes, because the ids of labels and values differ between threads. */
-  private digest({ version, result, trails }: Tested): string | undefined {
+  private hash({ version, result, trails }: Tested): string | undefined {
     if (!this.job.mayShareState) return undefined;
     const { model } = version;
     const runs = trails(identityIn(version, namesOf(model)))?.runs.map((run) =>

@@ -19,7 +19,7 @@ it('shares the folder between processes and installations, and notices a patch o
       'package.json',
       'spec/paxos',
       'spec/consensus',
-      'dist/digests.json',
+      'dist/hashes.json',
       'dist/src',
       'dist/conformance',
       'dist/chunks',

@@ -105,8 +105,8 @@ describe('a build of TLC that the user pins', () => {
   const OLD = 'TLC - Version 2026.12.01.120000\n';
   const FIXED = `${OLD}-suppressMessages\n`;
   const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
-  const install = (from: string, digest: string): Promise<Ran> =>
-    folder.run(['engines', 'install', 'tlc', '--from', from, '--sha256', digest]);
+  const install = (from: string, hash: string): Promise<Ran> =>
+    folder.run(['engines', 'install', 'tlc', '--from', from, '--sha256', hash]);
   const tlc = async (): Promise<unknown> =>
     JSON.parse((await folder.run(['engines', 'doctor', '--json'])).out).engines[2];
   const jarOf = (text: string): string => join(folder.path, 'tlc-own', `${sha256(text)}.jar`);
@@ -149,7 +149,7 @@ describe('a build of TLC that the user pins', () => {
     expect(await tlc()).toEqual({ name: 'tlc', ...found });
   });
 
-  it('a download with another digest leaves the installed build alone', async () => {
+  it('a download with another hash leaves the installed build alone', async () => {
     const server = await FileServer.start(whole(Buffer.from(FIXED)));
     try {
       expect(await install(server.url, sha256(FIXED))).toMatchObject({ code: 0, err: '' });
@@ -188,7 +188,7 @@ describe('a build of TLC that the user pins', () => {
     ['tlc', '--sha256', sha256(FIXED)],
     ['apalache', '--from', 'fixed.jar', '--sha256', sha256(FIXED)],
     ['tlc', '--from', 'fixed.jar', '--sha256', '../other'],
-  ])('--sha256 is refused without tlc, a source or a digest (%s %s %s)', async (...words) => {
+  ])('--sha256 is refused without tlc, a source or a hash (%s %s %s)', async (...words) => {
     expect(await folder.run(['engines', 'install', ...words])).toMatchObject({
       code: 1,
       err: expect.stringContaining('--sha256 needs'),

@@ -112,7 +112,7 @@ describe('the files of two shards', () => {
       'lockstep 0.0.1',
     ],
     [
-      'a shard without digests',
+      'a shard without hashes',
       (text: string) => text.replace(/"format":\d+/, '"format":1'),
       false,
       'run that shard again',

@@ -29,7 +29,13 @@ import {
   type WatchedRoute,
 } from '../contract/contract.ts';
 import { withoutResult, withResult } from '../contract/returns.ts';
-import { digest, firstDifference, type Snapshot, snapshot, structuralKey } from '../keys/key.ts';
+import {
+  firstDifference,
+  hashOfText,
+  type Snapshot,
+  snapshot,
+  structuralKey,
+} from '../keys/key.ts';
 import { Outside } from '../keys/outside.ts';
 import { hiddenGap, keyGap, type Watched } from '../keys/variables.ts';
 import { RACES, Work } from '../pending-work/deferred.ts';
@@ -690,7 +696,7 @@ export class InProcess implements Driver, SequenceDriver {
     if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
     const timers = scheduler.isBusy && this.scheduling.firesTimers ? '' : (work.clock?.key() ?? '');
     const pending = isOwn ? timers : timers + scheduler.waitingKey();
-    if (typeof state === 'string') return digest(state) + pending;
+    if (typeof state === 'string') return hashOfText(state) + pending;
     const isQuick = isUnprovable && !isOwn && instance.around.world.node === '';
     const { key, unseen } = keyOrError(() => structuralKey(state, this.unwrap, isQuick));
     // Naming one function or promise would suggest that an exhaustive search is within reach.

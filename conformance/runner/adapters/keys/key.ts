@@ -27,10 +27,10 @@ export type Unwrap = (x: object) => unknown;
  */
 export function structuralKey(system: unknown, unwrap: Unwrap, isQuick: boolean = false): Key {
   const fast = new Outline(system, unwrap, undefined, isQuick);
-  return { key: digest(fast.parts.join()), unseen: fast.unseen };
+  return { key: hashOfText(fast.parts.join()), unseen: fast.unseen };
 }
 
-export function digest(text: string): string {
+export function hashOfText(text: string): string {
   return hash('sha1', text, 'base64');
 }
 

@@ -27,7 +27,7 @@ import {
   type Scheduling,
 } from '../contract/contract.ts';
 import { UNCHANGED } from '../contract/returns.ts';
-import { digest } from '../keys/key.ts';
+import { hashOfText } from '../keys/key.ts';
 import type { Stepper } from '../pending-work/deferred.ts';
 import { isPromise } from '../pending-work/waiter.ts';
 import { Clock, type Timer } from '../time/clock.ts';
@@ -629,7 +629,7 @@ export class Scheduler implements Interceptor, Stepper {
     const isActive = (task: Task): boolean =>
       task.isRunning || task.isBackground || this.pending().some((one) => one.task === task);
     const tasks = all.map((task) => task.key(isActive(task)));
-    return digest(
+    return hashOfText(
       JSON.stringify([pending, tasks, this.group.overtakes, this.isTimeRead && this.clock.now]),
     );
   }

@@ -103,11 +103,10 @@ export function tlcAnswers(
   cache?: string,
 ): readonly Answer[] {
   if (cache === undefined) return outputs(jar, projects, false).map(dated);
-  const digest = (...data: readonly (string | Buffer)[]): string =>
+  const hash = (...data: readonly (string | Buffer)[]): string =>
     data.reduce((hash, one) => hash.update(one), createHash('sha256')).digest('hex');
-  const tool = digest(...[jar, DRIVER, new URL(import.meta.url)].map((path) => readFileSync(path)));
-  const pathOf = (files: Files): string =>
-    join(cache, `${digest(tool, JSON.stringify(files))}.json`);
+  const tool = hash(...[jar, DRIVER, new URL(import.meta.url)].map((path) => readFileSync(path)));
+  const pathOf = (files: Files): string => join(cache, `${hash(tool, JSON.stringify(files))}.json`);
   const missing = projects.filter((files) => !existsSync(pathOf(files)));
   mkdirSync(cache, { recursive: true });
   const answers = missing.length === 0 ? [] : tlcAnswers(jar, missing);

@@ -1,5 +1,5 @@
 /**
- * The recordings of Apalache's answers. Each one is named after a digest of the run's whole input,
+ * The recordings of Apalache's answers. Each one is named after a hash of the run's whole input,
  * and holds only what Lockstep reads of the answer.
  */
 import { createHash } from 'node:crypto';
@@ -45,8 +45,8 @@ export function recordingName(args: readonly string[]): string {
     config === undefined ? '' : readFileSync(config, 'utf8'),
     ...(spec === undefined ? [] : modulesOf(spec)),
   ];
-  const digest = createHash('sha256').update(JSON.stringify(input)).digest('hex').slice(0, 12);
-  return `${[args[0], spec && basename(spec, '.tla'), digest].filter(Boolean).join('-')}.json`;
+  const hash = createHash('sha256').update(JSON.stringify(input)).digest('hex').slice(0, 12);
+  return `${[args[0], spec && basename(spec, '.tla'), hash].filter(Boolean).join('-')}.json`;
 }
 
 /** The texts of a module and of the modules that it imports, which Apalache finds beside it. */

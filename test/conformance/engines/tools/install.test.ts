@@ -20,7 +20,7 @@ import type { PinnedTool } from '../../../../conformance/engines/tools/locate.ts
 import { type Entry, tgz } from './archive.ts';
 import { type Behaviour, FileServer, whole } from './server.ts';
 
-const digest = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex');
+const hash = (bytes: Buffer | string): string => createHash('sha256').update(bytes).digest('hex');
 const jar = Buffer.from(Array.from({ length: 200_000 }, (_, i) => (i * 7919) % 251));
 
 let folder: string;
@@ -35,7 +35,7 @@ afterEach(async () => {
 });
 
 function pinned(bytes: Buffer, more: Partial<PinnedTool> = {}): PinnedTool {
-  const sha256 = digest(bytes);
+  const sha256 = hash(bytes);
   const files = { 'tool.jar': sha256 };
   return {
     title: 'Tool',
@@ -109,7 +109,7 @@ describe('a download', () => {
     other[1000] = 0;
     serve(whole(other));
     expect(await refusal(pinned(jar))).toBe(
-      `${server.url} does not provide Tool 1: its SHA-256 is ${digest(other)} and must be ${digest(jar)}. Nothing was kept.`,
+      `${server.url} does not provide Tool 1: its SHA-256 is ${hash(other)} and must be ${hash(jar)}. Nothing was kept.`,
     );
     expect(readdirSync(folder)).toEqual([]);
   });
@@ -268,7 +268,7 @@ describe('an installed tool', () => {
 describe('an archive', () => {
   const launcher: Entry = { name: 'tool-1/bin/tool', text: '#!/bin/sh\n', mode: 0o755 };
   const long = `tool-1/${'a'.repeat(90)}/${'b'.repeat(90)}`;
-  const files = { 'bin/tool': digest('#!/bin/sh\n') };
+  const files = { 'bin/tool': hash('#!/bin/sh\n') };
   const tool = (bytes: Buffer): PinnedTool => {
     serve(whole(bytes));
     return pinned(bytes, { unpack: 'tgz', files });

@@ -41,10 +41,10 @@ describe('the lock file', () => {
       expect(tool.url).toContain(`v${tool.version}/`);
       expect(tool.java).toBeGreaterThanOrEqual(8);
       expect(['file', 'tgz']).toContain(tool.unpack);
-      for (const digest of [tool.sha256, ...Object.values(tool.files)])
-        expect(digest).toMatch(/^[0-9a-f]{64}$/);
+      for (const hash of [tool.sha256, ...Object.values(tool.files)])
+        expect(hash).toMatch(/^[0-9a-f]{64}$/);
     }
-    // The jar is not unpacked, so the download and the installed file have the same digest.
+    // The jar is not unpacked, so the download and the installed file have the same hash.
     expect(Object.values(lock.tlc.files)).toEqual([lock.tlc.sha256]);
     expect(lock.tlc.size).toBe(2_274_532);
   });

@@ -1,5 +1,5 @@
 /**
- * The digest under which `--cache` stores a model's result. test/conformance/cli/cache.slow.test.ts
+ * The hash under which `--cache` stores a model's result. test/conformance/cli/cache.slow.test.ts
  * tests the commands.
  */
 import { expect, it, onTestFinished } from 'vitest';
@@ -15,15 +15,15 @@ const FILES = {
   'Top.cfg': 'CONSTANT N = 1\nINIT Init\nNEXT Next\n',
 };
 
-it.each(Object.entries(FILES))("an edit of %s changes the model's digest", async (name, text) => {
+it.each(Object.entries(FILES))("an edit of %s changes the model's hash", async (name, text) => {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
-  const digestWith = async (files: Readonly<Record<string, string>>) => {
+  const hashWith = async (files: Readonly<Record<string, string>>) => {
     folder.write(files);
     const inputs = await loadInputs(folder.path, 'Top.tla', 'Top.cfg');
-    return typeof inputs === 'string' ? expect.fail(inputs) : inputs.digest;
+    return typeof inputs === 'string' ? expect.fail(inputs) : inputs.hash;
   };
-  const before = await digestWith(FILES);
-  expect(await digestWith({ [name]: text.replace('1', '2') })).not.toBe(before);
-  expect(await digestWith(FILES)).toBe(before);
+  const before = await hashWith(FILES);
+  expect(await hashWith({ [name]: text.replace('1', '2') })).not.toBe(before);
+  expect(await hashWith(FILES)).toBe(before);
 });

@@ -1,9 +1,9 @@
 /** Compares generated state machines whose variables show only a part of their state. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { digestOf } from '../../../../conformance/workflows/review/digest.ts';
 import { Edges, type Step } from '../../../../conformance/workflows/review/edges.ts';
 import type { Graph } from '../../../../conformance/workflows/review/graph.ts';
+import { hashOf } from '../../../../conformance/workflows/review/graph-hash.ts';
 import { Labels } from '../../../../conformance/workflows/review/labels.ts';
 import { compareGraphs } from '../../../../conformance/workflows/review/searched.ts';
 
@@ -115,19 +115,19 @@ test('paths that cannot be followed give a doubt, and no change', () => {
   expect(compareGraphs(lazy, lazy, options)).toEqual(doubtful);
 });
 
-test('digests differ if a sequence of calls shows an edit, and ignore the numbers of states', () => {
-  const digest = (machine: Machine) => digestOf(graphOf(machine), labels, (value) => value);
+test('hashes differ if a sequence of calls shows an edit, and ignore the numbers of states', () => {
+  const hash = (machine: Machine) => hashOf(graphOf(machine), labels, (value) => value);
   // These two states have the same variables.
   const swapped = (n: number) => (n === 1 || n === 3 ? 4 - n : n);
   fc.assert(
     fc.property(machines, state, state, (old: Machine, from, to) => {
       const now = old.with(from, [to, next(old, from, 1)]);
-      if (differ(old, now)) expect(digest(now)).not.toBe(digest(old));
+      if (differ(old, now)) expect(hash(now)).not.toBe(hash(old));
 
       const renumbered = old.map((_, n) =>
         CALLS.map((call) => swapped(next(old, swapped(n), call))),
       );
-      expect(digest(renumbered)).toBe(digest(old));
+      expect(hash(renumbered)).toBe(hash(old));
     }),
     { numRuns: 500 },
   );

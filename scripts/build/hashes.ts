@@ -1,5 +1,5 @@
 /**
- * Digests the sources of a build for `--cache`, so that an edit to one protocol leaves the stored
+ * Hashes the sources of a build for `--cache`, so that an edit to one protocol leaves the stored
  * results of the others valid.
  */
 import { readFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { join, posix } from 'node:path';
 import {
   BUILT,
   type BuildRecord,
-  distDigest,
+  distHash,
   sha256,
 } from '../../conformance/support/build-record.ts';
 
@@ -52,7 +52,7 @@ export function modulesOf(
 
 /** Call this after `dist/` was written. */
 export function buildRecord(root: string, modules: ReadonlyMap<string, string>): BuildRecord {
-  const digest = (paths: readonly string[]): string =>
+  const hash = (paths: readonly string[]): string =>
     sha256(
       JSON.stringify(
         paths.map((path) => [path, modules.get(path) ?? readFileSync(join(root, path), 'utf8')]),
@@ -63,10 +63,10 @@ export function buildRecord(root: string, modules: ReadonlyMap<string, string>):
     (path) => /^conformance\/bindings\/([^/]+)\/mutants\.ts$/.exec(path)?.[1] ?? [],
   );
   return {
-    built: distDigest(root, BUILT),
-    engine: digest([...paths.filter(isEngine), ...SETTINGS]),
+    built: distHash(root, BUILT),
+    engine: hash([...paths.filter(isEngine), ...SETTINGS]),
     protocols: Object.fromEntries(
-      protocols.map((protocol) => [protocol, digest(modulesOf(modules, protocol))]),
+      protocols.map((protocol) => [protocol, hash(modulesOf(modules, protocol))]),
     ),
   };
 }

@@ -18,7 +18,7 @@ import type { Graph } from './graph.ts';
 import type { Labels } from './labels.ts';
 
 /** @param hashOf the hash of a state's variables */
-export function digestOf(
+export function hashOf(
   { states, edges, initial }: Pick<Graph, 'states' | 'edges' | 'initial'>,
   labels: Labels,
   hashOf: (variables: number) => number,

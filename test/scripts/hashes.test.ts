@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { bindings, catalogues } from '../../conformance/bindings/index.ts';
 import { folderOfProtocol } from '../../conformance/support/package.ts';
 import { readSources } from '../../scripts/build/bundle.ts';
-import { buildRecord } from '../../scripts/build/digests.ts';
+import { buildRecord } from '../../scripts/build/hashes.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const { modules } = readSources(root);
@@ -21,7 +21,7 @@ function changedBy(path: string): readonly string[] {
     : ['engine'];
 }
 
-it('the build has a digest for every protocol', () => {
+it('the build has a hash for every protocol', () => {
   expect(new Set(protocols)).toEqual(
     new Set([...bindings, ...catalogues].map(({ protocol }) => folderOfProtocol(protocol))),
   );
@@ -38,6 +38,6 @@ it.each([
   ['conformance/checker/explore/bfs.ts', ['engine']],
   ['conformance/runner/compare/pair.ts', ['engine']],
   ['src/node/server/requests/gateway.ts', []],
-])('an edit to %s changes the digests %j', (path, expected) => {
+])('an edit to %s changes the hashes %j', (path, expected) => {
   expect(changedBy(path)).toEqual(expected);
 });
