@@ -137,7 +137,7 @@ export class Servers {
       : 0;
   }
 
-  /** The size of the data folder, in bytes. */
+  /** The size of the data directory, in bytes. */
   disk(server: number): number {
     const data = join(this.folder, this.name(server));
     return readdirSync(data).reduce(

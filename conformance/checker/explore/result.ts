@@ -283,7 +283,7 @@ export function summarizeCoverage(actions: readonly ActionCoverage[]): CoverageS
 
 /**
  * The required coverage. `true` requires every action and both outcomes of every guard.
- * `'decisive'` also requires that each guard is the only false one somewhere.
+ * `'decisive'` also requires that each guard is the only false one somewhere (MC/DC).
  */
 export type CoverageDemand = boolean | 'decisive';
 

@@ -240,8 +240,8 @@ function ownLimits(limits: readonly Limit[], binding: AnyBinding, cwd: string): 
 }
 
 /**
- * The models that `conform` selects. Without `--model`, the small models come first, and the wide
- * ones get only the mutants that have survived the others.
+ * The models that `conform` selects. Without `--model`, the small models come first, and the
+ * property-based tests get only the mutants that have survived the others.
  * @throws TlaError `usage`
  */
 function askedOf(

@@ -1,5 +1,5 @@
 /**
- * The data folder of a cluster. It contains a folder for each node, and `cluster.json`, which
+ * The data directory of a cluster. It contains a directory for each node, and `cluster.json`, which
  * records the settings and the members for the next start.
  */
 

@@ -63,7 +63,8 @@ export async function startCluster(
   };
   const folder = openFolder(data === undefined ? undefined : resolve(cwd, data), wanted);
   try {
-    // The trace folder may be inside the data folder, so it is created after that folder is opened.
+    // The trace folder may be inside the data directory, so it is created after that directory is
+    // opened.
     if (trace !== undefined) mkdirSync(trace, { recursive: true, mode: PRIVATE.directory });
     const count = folder.shape.nodes;
     const ports = new Ports();

@@ -260,7 +260,8 @@ export class Adversary extends Dice {
   }
 
   /**
-   * Hands over, and sometimes elects the old leader again, which must have forgotten the handover.
+   * Transfers the leadership, and sometimes elects the old leader again, which must have forgotten
+   * the transfer.
    */
   private *transfer(): Coroutine<void> {
     const node = this.leader();

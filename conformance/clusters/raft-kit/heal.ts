@@ -27,10 +27,10 @@ const HEARTBEATS_PER_COMMAND = 4;
 const DELIVERIES = 20;
 
 /**
- * A leader that has once begun a handover gets this many more rounds to give it up, which takes an
- * election timeout or two.
+ * A leader that has once begun a leadership transfer gets this many more rounds to give it up,
+ * which takes an election timeout or two.
  */
-const HANDOVER_ROUNDS = 200;
+const TRANSFER_ROUNDS = 200;
 
 export function hasHandedOver({ events }: Cluster, node: string | undefined): boolean {
   return events.some(({ step }) => step.type === 'transfer' && step.node === node);
@@ -142,8 +142,8 @@ export function* heal(cluster: Cluster, down: readonly string[]): Coroutine<void
    * On a real clock, the heartbeats of a leader that refuses all commands would prevent the
    * election that cures it.
    */
-  function* awaitHandover(leader: string): Coroutine<void> {
-    for (let beat = 0; beat < HANDOVER_ROUNDS; beat++) {
+  function* awaitTransfer(leader: string): Coroutine<void> {
+    for (let beat = 0; beat < TRANSFER_ROUNDS; beat++) {
       if (cluster.isOver || reaches(cluster, 'HandoverEnds', [leader])) return;
       yield* round(beat % HEARTBEATS_PER_COMMAND === 0 ? 'submit' : 'timer', leader);
     }
@@ -171,7 +171,7 @@ export function* heal(cluster: Cluster, down: readonly string[]): Coroutine<void
       // The timeouts that follow would hide what this leader has failed to do.
       cluster.stuckAt = cluster.events.length;
     }
-    if (leader !== undefined && hasHandedOver(cluster, leader)) yield* awaitHandover(leader);
+    if (leader !== undefined && hasHandedOver(cluster, leader)) yield* awaitTransfer(leader);
     // A follower may need its own timer to apply entries, or to tell the leader of a newer term.
     const first = random.below(names.length);
     const others = [...names.slice(first), ...names.slice(0, first)];

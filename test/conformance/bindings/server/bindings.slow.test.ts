@@ -24,7 +24,7 @@ const models = wideModelsOf(catalogue);
 
 async function modelOf(start: string) {
   const selected = models.find(({ name }) => name.startsWith(start));
-  if (selected?.wide === undefined) throw new Error(`no wide model ${start}`);
+  if (selected?.wide === undefined) throw new Error(`no property-based test ${start}`);
   return loadWide(root, pathsOf(catalogue, selected, root), selected.wide);
 }
 

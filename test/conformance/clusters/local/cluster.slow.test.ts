@@ -208,7 +208,7 @@ describe('a cluster', () => {
   });
 
   it.each(['raft', 'pull-raft'])(
-    '`lockstep cluster --replace n2` brings in a new voting node after n2 loses its data folder (%s)',
+    '`lockstep cluster --replace n2` brings in a new voting node after n2 loses its data directory (%s)',
     async (protocol) => {
       const folder = new Folder();
       const first = new Running('--data', folder.path, '--protocol', protocol);

@@ -1,6 +1,6 @@
 /**
- * A correct Raft with async storage, replies to clients, reads, handover, snapshots and changes of
- * one voter. Tests edit its text.
+ * A correct Raft with async storage, replies to clients, reads, leadership transfer, snapshots and
+ * changes of one voter. Tests edit its text.
  */
 import type { RaftWorld } from '../../../../conformance/clusters/raft-kit/index.ts';
 
