@@ -312,13 +312,11 @@ function inCode(
   return on.about.selected.binding.open(
     <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
       const read = sourceReader(catalogue);
+      const shown = (place: string): string =>
+        place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd);
       // The debugger cannot follow a stateful system through its awaits or into another process.
-      if (isLive(on.about.selected.binding)) {
-        const place = codePlace(binding.source(name), read, name);
-        return {
-          place: place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd),
-        };
-      }
+      if (isLive(on.about.selected.binding))
+        return { place: shown(codePlace(binding.source(name), read, name)) };
       // A fresh instance of the code is needed, because an instance that has run may have cached
       // its results.
       const sides = sidesOf(on.program(), binding);
@@ -331,7 +329,7 @@ function inCode(
       if (type === undefined)
         return { place: 'the binding maps no action of the code to this step in this state' };
       const source = binding.source(type);
-      const place = shownPath(catalogue, codePlace(source, read), cwd);
+      const place = shown(codePlace(source, read));
       if (actions.length === 0)
         return { place: `${place}, which the binding does not call for this step in this state` };
       const attempts = enabled

@@ -77,6 +77,22 @@ test('the lock is bound in ten lines, and compiles', async () => {
   expect(compiled(folder.path).complaints).toEqual([]);
 });
 
+test('a refused trace says that the binding names no source, instead of an empty place', async () => {
+  const folder = await lock();
+  folder.write({
+    'Eager.tla': `---- MODULE Eager ----
+EXTENDS FairLock
+Grab(c) == holder' = holder \\cup {c} /\\ UNCHANGED waiting
+Alone == \\A a, b \\in holder : a = b
+====`,
+    'Eager.cfg':
+      'CONSTANT Client = {c1, c2, c3} Acquire <- Grab INIT Init NEXT Next INVARIANT Alone',
+  });
+  await folder.run(['check', 'Eager.tla', '--trace-out', 'eager.itf.json']);
+  const { out } = await folder.run(['replay', 'eager.itf.json', '--config', 'Eager.cfg']);
+  expect(out).toContain('code: the binding names no `source`');
+});
+
 test.for([
   ['an unknown action', 'Release:', 'Steal:'],
   ['a misspelled parameter', '{ c }) => acquire', '{ client: c }) => acquire'],
