@@ -206,6 +206,7 @@ export {
   differenceText,
   divergenceText,
   divergenceTrace,
+  LAST_STEPS,
   type ReportModel,
   type ReportStyle,
   reportModel,

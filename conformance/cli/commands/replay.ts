@@ -99,7 +99,10 @@ export function registerReplay(program: Command, host: Host): void {
       positiveInteger('--workers'),
     )
     .option('--coverage', 'print how often each guard of the specification was true and false')
-    .option('--verbose', 'also print the bounds of each model, and how often each action was taken')
+    .option(
+      '--verbose',
+      'also print whole paths, the bounds of each model, and how often each action was taken',
+    )
     .addOption(acceptOption())
     .addOption(jsonOption())
     .addOption(reporterOption())

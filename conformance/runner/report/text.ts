@@ -66,6 +66,8 @@ const UNREACHABLE = 'In this state, which may be unreachable:';
 const MAX_PATH_LINES = 24;
 /** A brief report lists a longer path in two columns. */
 const MAX_ROWS = 12;
+/** A brief report lists only this many of the last steps, because a trace may have thousands. */
+export const LAST_STEPS = 40;
 
 /** Formats the report of a divergence. The cause comes last, because a terminal shows the end. */
 export function divergenceText(
@@ -138,8 +140,13 @@ function pathText(
   const whole = [style.label(title), ...lines, ...wrong, '', end].join('\n');
   if (isBrief !== true || whole.split('\n').length <= MAX_PATH_LINES) return whole;
 
-  const hint = style.minor("(--verbose adds each step's changes, and the state)");
-  return [`${style.label(title)} ${hint}`, ...inColumns(steps.map(nameOf)), ...wrong].join('\n');
+  const hint = style.minor(
+    steps.length > LAST_STEPS
+      ? `(the last ${LAST_STEPS}; --verbose shows all, with their changes and the state)`
+      : "(--verbose adds each step's changes, and the state)",
+  );
+  const names = inColumns(steps.map(nameOf).slice(-LAST_STEPS));
+  return [`${style.label(title)} ${hint}`, ...names, ...wrong].join('\n');
 }
 
 function markOf({ kind, code }: Divergence): string {

@@ -75,7 +75,7 @@ export function traceReport(
   };
   const { divergence } = result;
   if (!inFull) return report;
-  if (divergence === undefined) return { ...report, details: explain(context, result).details };
+  if (divergence === undefined) return { ...report, ...explain(context, result) };
   const { kind, code, step, codeState } = divergence;
   const refusal =
     kind === 'spec-only' && code.length === 0 && step?.action !== undefined

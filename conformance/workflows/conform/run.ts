@@ -25,6 +25,7 @@ import {
   divergenceDocument,
   divergenceText,
   divergenceTrace,
+  LAST_STEPS,
   type LockstepProgress,
   type LockstepResult,
   NOTHING,
@@ -143,10 +144,15 @@ export function explain(
   const style = styleFor(context.colors);
   if (violation !== undefined) {
     const places = { code: undefined, notes: [`spec: ${violation.source}`], shortest: false };
+    const { path } = violation;
+    const text = (isBrief: boolean): string =>
+      divergenceText(shown, { ...NOTHING, message, path }, { ...places, isBrief }, style);
     return {
-      details: divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style),
+      details: text(false),
+      // The state explains a violation, so only a very long report leaves it out.
+      brief: text(path.length > LAST_STEPS + 1),
       divergence: undefined,
-      way: pathDiagram(shown, violation.path),
+      way: pathDiagram(shown, path),
     };
   }
   if (divergence === undefined) return { details: '', divergence: undefined };

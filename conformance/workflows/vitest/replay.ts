@@ -28,12 +28,13 @@ import {
   verdictText,
 } from '../../runner/index.ts';
 import { type Catalogue, Session } from '../../runner/index-node.ts';
-import { getOrCompute, once } from '../../support/index.ts';
+import { getOrCompute, joinBlocks, once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
 import { catalogueFor } from '../conform/load.ts';
 import {
   briefOf,
   byModel,
+  detailsOf,
   likeAnother,
   type ModelReport,
   overallVerdict,
@@ -357,7 +358,11 @@ function requirePass(reports: readonly ModelReport[], task: Replaying): Verdict 
 
   if (verdict.exitCode === 0) return verdict;
   const details = models.map(briefOf).filter((text) => text !== '');
-  throw new Error(`${details.join('\n').trimEnd()}\n\n${verdictText(verdict)}`.trimStart());
+  const isCut = models.some((model) => briefOf(model) !== detailsOf(model));
+  const hint = isCut
+    ? 'To see the whole report, run `lockstep replay --verbose` on the trace.'
+    : '';
+  throw new Error(joinBlocks([details.join('\n').trimEnd(), hint, verdictText(verdict)]).trim());
 }
 
 /**

@@ -253,3 +253,24 @@ test('each failing test gives the steps before the difference, and a bug has one
   const all = await expectReplay(binding, names).catch(String);
   expect(String(all).match(/Differences after/g)).toHaveLength(1);
 });
+
+test.each([
+  ['divergence', 2, '', 'DIVERGENT'],
+  ['violation', 1, 'INVARIANT Low', 'VIOLATED'],
+])('a %s in a long replay shows only the last steps', async (name, last, invariant, label) => {
+  const rules = "VARIABLE x\nInit == x = 0\nUp == x' = x + 1\nNext == Up\nLow == x <= 150";
+  const states = Array.from({ length: 200 }, (_, x) => ({ x }));
+  folder.write({
+    ...module(`Long_${name}`, rules, '', invariant),
+    'long.itf.json': JSON.stringify({ vars: ['x'], states }),
+  });
+  const binding = liveBinding({
+    spec: `Long_${name}.tla`,
+    create: () => ({ x: 0 }),
+    handlers: { Up: (s) => void Object.assign(s, { x: s.x + (s.x === 150 ? last : 1) }) },
+    read: (s) => s,
+  });
+  const message = await expectReplay(binding, at('long.itf.json'), options).catch(String);
+  expect(message).toMatch(new RegExp(`the last 40.* 150 {2}Up.*replay --verbose.*${label}`, 's'));
+  expect(message).not.toMatch(/ 100 {2}Up/);
+});
