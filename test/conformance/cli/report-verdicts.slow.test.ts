@@ -309,16 +309,19 @@ test.for(CASES.map((one) => [one.argv[0], one.label, one.outcome, one] as const)
   },
 );
 
+/** The labels that begin those rows of a page's tables whose second cell matches. */
+function labelsIn(page: string, secondCell: RegExp): readonly string[] {
+  const text = readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8');
+  return [...text.matchAll(/^\| (`[A-Z`, ]+`) \| (.*?) \|/gm)]
+    .filter(([, , cell = '']) => secondCell.test(cell))
+    .flatMap(([, labels = '']) => labels.match(/[A-Z]+/g) ?? []);
+}
+
 test('the cases cover each verdict of conform and review that the manual lists', () => {
-  const manual = readFileSync(new URL('../../../docs/results.md', import.meta.url), 'utf8');
-  const table = manual.slice(manual.indexOf('| command | label |')).split('\n\n')[0] ?? '';
-  const listed = new Set<string>();
-  let commands = '';
-  for (const [, first = '', labels = ''] of table.matchAll(/^\|(.*?)\|(.*?)\|/gm)) {
-    commands = first.trim() || commands;
-    for (const command of ['conform', 'review'])
-      if (commands === 'all' || commands.includes(command))
-        for (const [label] of labels.matchAll(/[A-Z]+/g)) listed.add(`${command} ${label}`);
-  }
-  expect(new Set(CASES.map(({ argv, label }) => `${argv[0]} ${label}`))).toEqual(listed);
+  const casesOf = (command: string): ReadonlySet<string> =>
+    new Set(CASES.filter(({ argv }) => argv[0] === command).map(({ label }) => label));
+  expect(casesOf('conform')).toEqual(new Set(labelsIn('results.md', /conform|most|all/)));
+  expect(casesOf('review')).toEqual(
+    new Set([...labelsIn('review.md', /\d/), ...labelsIn('results.md', /all/)]),
+  );
 });
