@@ -9,7 +9,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} does not answer."
-          description: Start the server, or replace it if its folder is lost.
+          description: Start the server, or replace it if its data directory is lost.
       - alert: LockstepNoLeader
         expr: lockstep_group_has_leader == 0
         for: 1m
@@ -49,7 +49,7 @@ groups:
         expr: lockstep_group_rolled_back == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} runs on an old copy of its folder."
+          summary: "{{ $labels.instance }} runs on an old copy of its data directory."
           description: It may not vote until it has caught up. Keep all other servers running.
       - alert: LockstepClockWrong
         expr: lockstep_member_clock_ahead_seconds != 0

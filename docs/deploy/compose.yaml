@@ -1,5 +1,5 @@
-# A trial cluster of three servers on one machine. In this folder:
-#   BOOTSTRAP=--bootstrap docker compose up --wait   # once, to found the cluster
+# A test cluster of three servers on one machine. In this folder:
+#   BOOTSTRAP=--bootstrap docker compose up --wait   # once, to create the cluster
 #   docker compose up --wait                         # now, which takes --bootstrap out of the containers, and for every later start
 # --insecure is acceptable here because the servers use a private network and publish their ports only on 127.0.0.1.
 
@@ -9,7 +9,7 @@ x-server: &server
     context: ../..
     dockerfile: docs/deploy/Containerfile
   restart: on-failure
-  # A server hands over leadership before it exits.
+  # A server transfers leadership before it exits.
   stop_grace_period: 30s
 
 services:

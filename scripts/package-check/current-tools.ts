@@ -5,14 +5,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ports } from '../../conformance/clusters/local/nodes.ts';
-import { pageCommands, statedOutput } from '../site/commands.ts';
+import { exampleFiles, pageCommands, statedOutput } from '../site/commands.ts';
 import { compileEntryPoints } from './entry-points.ts';
 import { assertEqual, type User } from './user.ts';
 
 const TOOLS: readonly string[] = ['vitest', 'fast-check', 'typescript', '@types/node'];
 
 /** The folder that the commands of docs/reference/api.md create. */
-const PROJECT = 'api-tour';
+const PROJECT = 'api-demo';
 
 /** Lockstep's bundled fast-check must accept an arbitrary of the user's version. */
 const WIDE_BINDING = `import * as fc from 'fast-check';
@@ -53,17 +53,17 @@ function inProject({ run }: User, command: string): string {
 }
 
 /**
- * Makes the project with the commands of the installed page, and runs the page's examples there,
+ * Makes the project with the commands of the installed page, and runs its examples there,
  * except for the one that needs Apalache.
  */
 async function followApiPage(user: User): Promise<void> {
-  const { commands, files } = pageCommands(
-    readFileSync(
-      join(user.folder, 'node_modules/lockstep-consensus/docs/reference/api.md'),
-      'utf8',
-    ),
-  );
-  for (const { line } of commands) if (line.includes(PROJECT)) user.run('sh', '-c', line);
+  const docs = join(user.folder, 'node_modules/lockstep-consensus/docs');
+  const page = pageCommands(readFileSync(join(docs, 'reference/api.md'), 'utf8'));
+  for (const { line } of page.commands) {
+    if (line.includes(PROJECT)) user.run('sh', '-c', line);
+    else if (line.startsWith('cp ')) inProject(user, line);
+  }
+  const files = { ...page.files, ...exampleFiles(join(docs, 'examples/api')) };
 
   const [port] = await new Ports().any(1);
   const saved = Object.entries(files).filter(([, text]) => !text.includes('APALACHE_HOME'));

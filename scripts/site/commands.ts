@@ -13,6 +13,8 @@
  * and compares their output. `<!-- with the bug -->` above a block plants the tutorial's bug for
  * it.
  */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 export interface Command {
   /** The line without its comment. */
@@ -79,6 +81,15 @@ const fileIn = (markers: string): string | undefined =>
 /** The lines that an example says it prints, in comments that start with `=>`. */
 export function statedOutput(example: string): readonly string[] {
   return [...example.matchAll(/\/\/ => (.*)$/gm)].map(([, line = '']) => line);
+}
+
+/** The texts of the files in a folder of examples, by name. Subfolders are left out. */
+export function exampleFiles(folder: string): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ name }) => [name, readFileSync(join(folder, name), 'utf8')]),
+  );
 }
 
 /** The fenced blocks of a document. */

@@ -111,7 +111,10 @@ export interface Ready {
  * does.
  */
 export interface RawNode {
-  /** Advances the replica's clock. Call it at least once per heartbeat. */
+  /**
+   * Advances the clock. Call it at least once per heartbeat. If your transport loses messages, call
+   * it about once per round trip, because only this call asks for overdue receipts.
+   */
   tick(milliseconds: number): void;
   /**
    * Handles a message from another replica. Messages may be lost, repeated, late or out of order.

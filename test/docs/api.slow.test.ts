@@ -1,11 +1,15 @@
-/** Runs the examples of the API page and of the exports' comments in a reader's project. */
+/**
+ * Runs the examples of the API page, of docs/examples/api and of the exports' comments in a
+ * reader's project.
+ */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Ports } from '../../conformance/clusters/local/nodes.ts';
-import { argumentsOf, blocksOf, pageCommands, statedOutput } from '../../scripts/site/commands.ts';
+import { blocksOf, exampleFiles, pageCommands, statedOutput } from '../../scripts/site/commands.ts';
 import { compiled } from '../conformance/cli/compile.ts';
 import { recordedApalache } from '../conformance/engines/apalache/recorded.ts';
 import { allExports, ENTRY_POINTS } from './exports.ts';
@@ -13,6 +17,7 @@ import { Project } from './project.ts';
 
 const text = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
 const page = pageCommands(text);
+const folder = fileURLToPath(new URL('../../docs/examples/api', import.meta.url));
 const values = allExports().filter(({ isValue }) => isValue);
 
 /** Adds the import that a comment's example omits, for the exports that it calls or reads. */
@@ -24,31 +29,34 @@ function withImport(entry: string, example: string): string {
 }
 
 const onPage = Object.entries(page.files).filter(([file]) => file.endsWith('.ts'));
+const inFolder = Object.entries(exampleFiles(folder)).filter(([file]) => file.endsWith('.ts'));
 const inComments = values.flatMap(({ entry, name, examples }) =>
   examples.map((example, n): [string, string] => [
     `${basename(entry)}.${name}.${n + 1}.ts`,
     withImport(entry, example),
   ]),
 );
-const programs = [...onPage, ...inComments];
+const programs = [...onPage, ...inFolder, ...inComments];
 
 const project = new Project();
 beforeAll(async () => {
   expect(await project.run(['init', '.', '--example', 'counter'])).toMatchObject({ code: 0 });
   project.install();
+  cpSync(folder, project.path, { recursive: true });
   project.write({ ...page.files, ...Object.fromEntries(inComments) });
-
-  for (const { line } of page.commands.filter((command) => command.test !== undefined))
-    expect(await project.run(argumentsOf(line).split(' '))).toMatchObject({ code: 0 });
 });
 afterAll(() => project.remove());
 
-test('every entry point has an example on the page', () => {
+test('every entry point has an example', () => {
   const missing = [...ENTRY_POINTS.keys()].filter(
-    (entry) => !onPage.some(([, source]) => source.includes(` from '${entry}';`)),
+    (entry) => !programs.some(([, source]) => source.includes(` from '${entry}';`)),
   );
   expect(missing).toEqual([]);
-  expect(text).toContain(`has ${ENTRY_POINTS.size} entry points`);
+});
+
+test('the page links to every program in docs/examples/api', () => {
+  const linked = new Set(text.match(/(?<=\(\.\.\/examples\/api\/)[^)]+/g));
+  expect([...linked].sort()).toEqual(inFolder.map(([file]) => file).sort());
 });
 
 test('every program on the page has its own file name, so that it is run', () => {

@@ -1,18 +1,16 @@
-/** Runs the driver of the API page with each protocol, under load, loss and crashes. */
+/** Runs docs/examples/api/driver.ts with each protocol, under load, loss and crashes. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { pageCommands } from '../../scripts/site/commands.ts';
 import { items } from '../../src/core/index.ts';
 import type { MultiPaxosState } from '../../src/multi-paxos/index.ts';
 import type { PullRaftState } from '../../src/pull-raft/index.ts';
 import type { RaftState } from '../../src/raft/index.ts';
 import { randomOf } from '../../src/replica/random.ts';
 
-const page = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
-const driver = pageCommands(page).files['driver.ts'] ?? '';
+const driver = readFileSync(new URL('../../docs/examples/api/driver.ts', import.meta.url), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'lockstep-driver-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -43,7 +41,7 @@ interface Server {
   stop(): void;
 }
 
-/** The page's driver, with the changes that the page names for this protocol. */
+/** The driver, with the changes that its comment names for this protocol. */
 async function driverFor(protocol: Name) {
   const source = fileURLToPath(new URL(`../../src/${protocol}/published.ts`, import.meta.url));
   const text = driver.replaceAll("'lockstep-consensus/raft'", JSON.stringify(source));

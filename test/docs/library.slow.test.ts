@@ -6,8 +6,9 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { pageCommands } from '../../scripts/site/commands.ts';
+import { exampleFiles, pageCommands } from '../../scripts/site/commands.ts';
 import { compiled } from '../conformance/cli/compile.ts';
 import { addOnce, askLeader, leaderOf } from './leader.ts';
 import { Project } from './project.ts';
@@ -15,10 +16,9 @@ import { Project } from './project.ts';
 const pageOf = (path: string) =>
   pageCommands(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
 const page = pageOf('docs/library.md');
-const rawTodo = readFileSync(new URL('../../docs/examples/raw-todo.ts', import.meta.url), 'utf8');
 const files: Readonly<Record<string, string>> = {
   ...page.files,
-  'raw-todo.ts': rawTodo,
+  ...exampleFiles(fileURLToPath(new URL('../../docs/examples', import.meta.url))),
 };
 const example = (name: string): string =>
   files[name] ?? expect.fail(`No page has the file ${name}`);

@@ -14,7 +14,22 @@ import { Thawed } from './thawed.ts';
 
 /** A user's state machine, and the execution of its commands. */
 
-/** Converts values that JSON cannot hold, such as a Map or a Date, to JSON data and back. */
+/**
+ * Converts values that JSON cannot hold, such as a Map or a Date, to JSON data and back. A state's
+ * decoded copy is compared with the state, by these rules:
+ *
+ * - The order of an array counts, but not the order of a `Map`, a `Set` or an object's keys.
+ *   Checksums follow the same rule, except that a state with a cycle is hashed as the output of
+ *   `encode`, whose order then counts.
+ * - `decode` may add defaults, if `apply` treats a missing property like its default. For example,
+ *   `decode` may fill in `retries: 0` if `apply` reads `job.retries ?? 0`. Checksums then take
+ *   several times as long, because each one also decodes the state.
+ * - If `apply` changes an object that the state refers to twice, `decode` must make it one object
+ *   again.
+ * - `#private` fields, closures, a `WeakMap`, and accessors outside a class cannot be compared, and
+ *   count as lost. Use ordinary properties and methods, or give the codec a function `contents`,
+ *   such as `(x) => (x instanceof Queue ? x.toArray() : undefined)`.
+ */
 export interface Codec<T> {
   encode(value: T): unknown;
   /**

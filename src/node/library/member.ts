@@ -128,7 +128,7 @@ export interface Member<S, C, R = undefined> {
   /**
    * Removes a member, which may be the leader or this member. Stop the removed member afterwards.
    * Removing a name that is not a member succeeds. A pending `addMember` of that name fails with
-   * `RejectedError`.
+   * `RejectedError`, unless its caller has been cut off ever since that call.
    */
   removeMember(name: string, options?: ChangeOptions): Promise<void>;
   /**
@@ -146,7 +146,13 @@ export interface Member<S, C, R = undefined> {
   /**
    * Writes the state of a linearizable read to a file for `restore`. The options apply to that
    * read. If the write fails, the system's error is thrown. After `stop()`, the export fails with
-   * `StoppedError` unless it can read the state within the 3 seconds that pending calls get.
+   * `StoppedError` unless it can read the state within the 3 seconds that pending calls get. It
+   * must read the state again if a later export has overtaken it. An export that has read the state
+   * continues after the stop.
+   *
+   * Only the owner can read the file. A symbolic link is followed, and must lead to an existing
+   * file. A slow disk delays only the export, because backups use at most three of Node's four
+   * threads for files. So do not lower `UV_THREADPOOL_SIZE`.
    */
   exportSnapshot(path: string, options?: CallOptions): Promise<void>;
   /** @returns a function that removes the listener */

@@ -65,6 +65,10 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
  *   command in that member's log is applied.
  * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
+ * @remarks
+ * The restore fails if the codec gives another state than the one that was saved, unless you pass
+ * `digests: false`. `time` continues from the restored state, even if this machine's clock is
+ * behind. Reading a data directory blocks the process, so copy it to a local disk first.
  * @example
  * const options = {
  *   name: 'a',

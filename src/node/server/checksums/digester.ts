@@ -73,7 +73,7 @@ export class DivergenceError extends Error {
     super(
       `this server computed ${difference}: apply or a codec has changed, or depends on more than its arguments. ` +
         'Its data is kept. Start it with the earlier code, and put the change into a new version. ' +
-        'If you have only corrected a codec, start it once with digests: false (see "Digests" in docs/library.md)',
+        'If you have only corrected a codec, start it once with digests: false (see "Checksums" in docs/library.md)',
     );
     this.name = 'DivergenceError';
   }
