@@ -225,7 +225,7 @@ function* amongViews(judge: InParts<CheckResult>): InParts<CheckResult> {
   } catch (error) {
     if (!(error instanceof LostPath)) throw error;
     const message =
-      'the VIEW makes one of states that go on in different ways, and there is no end of them: temporal properties cannot be judged';
+      'temporal properties cannot be judged, because the VIEW merges states with different successors, and there are too many states without it';
     return { ...emptyResult('incomplete', 0), message };
   }
 }
