@@ -19,23 +19,23 @@ import { openReplica } from './replica.ts';
 import { createTracer } from './trace/tracer.ts';
 
 /**
- * The low level of the library: one replica of a log, for which the caller provides the clock, the
+ * The low level of the library: one server of a log, for which the caller provides the clock, the
  * storage and the transport.
  */
 
 export interface RawNodeOptions {
   /**
-   * The name of this replica. A replica that has lost its storage should come back under a new
+   * The name of this server. A server that has lost its storage should come back under a new
    * name. It may keep its name only if it is removed first, and the assumptions of
    * spec/raft/members.md hold.
    */
   readonly name: string;
   /**
-   * The members that the cluster began with. The list is the same on every replica, including those
+   * The members that the cluster began with. The list is the same on every server, including those
    * that join later, and at every start.
    */
   readonly members: readonly string[];
-  /** The same on every replica, and at every start. Default: `raft`. */
+  /** The same on every server, and at every start. Default: `raft`. */
   readonly protocol?: ProtocolName;
   /** All keys and values in the storage, in any order. Omit it at the first start. */
   readonly stored?: Iterable<readonly [key: string, value: string]>;
@@ -45,7 +45,7 @@ export interface RawNodeOptions {
    */
   readonly others?: readonly string[];
   /**
-   * Lets this replica serve `read` as a follower or learner too. Pull-based Raft does not support
+   * Lets this server serve `read` as a follower or learner too. Pull-based Raft does not support
    * this.
    */
   readonly followerReads?: boolean;
@@ -57,12 +57,12 @@ export interface RawNodeOptions {
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number;
   /**
-   * The election timeout in milliseconds. A replica that hears no leader runs for election after 1
+   * The election timeout in milliseconds. A server that hears no leader runs for election after 1
    * to 1.5 times this time. Default: 1000.
    */
   readonly election?: number;
   /**
-   * This replica cuts longer messages into packets of this many characters. Raise it if each
+   * This server cuts longer messages into packets of this many characters. Raise it if each
    * message costs your transport time, whatever its length. A packet must cross a link in a third
    * of an election timeout. With `Infinity`, nothing is cut. Default: 32,768. Minimum: 1,024.
    */
@@ -73,13 +73,13 @@ export interface RawNodeOptions {
    */
   readonly random?: () => number;
   /**
-   * Gets the lines of a trace log for `lockstep validate`. Append them to one file per replica,
+   * Gets the lines of a trace log for `lockstep validate`. Append them to one file per server,
    * before `ready` returns.
    */
   readonly trace?: (lines: string) => void;
 }
 
-/** The work that a replica needs done. Handle the fields in this order, then call `advance`. */
+/** The work that a server needs done. Handle the fields in this order, then call `advance`. */
 export interface Ready {
   /** These messages may be sent at once. Sending them later is also safe. */
   readonly sendNow: readonly Message[];
@@ -92,7 +92,7 @@ export interface Ready {
   readonly sendAfterWrite: readonly Message[];
   /**
    * After the write: replace the application's state with this one. It is a string that some
-   * replica passed to `snapshot`.
+   * server passed to `snapshot`.
    */
   readonly snapshot: { readonly index: number; readonly state: string } | undefined;
   /**
@@ -107,7 +107,7 @@ export interface Ready {
 }
 
 /**
- * One replica. It never calls the clock, the storage or the network, and runs wherever JavaScript
+ * One server. It never calls the clock, the storage or the network, and runs wherever JavaScript
  * does.
  */
 export interface RawNode {
@@ -117,20 +117,20 @@ export interface RawNode {
    */
   tick(milliseconds: number): void;
   /**
-   * Handles a message from another replica. Messages may be lost, repeated, late or out of order.
-   * @throws TypeError if it is not a message, is for another replica, or comes from a release that
+   * Handles a message from another server. Messages may be lost, repeated, late or out of order.
+   * @throws TypeError if it is not a message, is for another server, or comes from a release that
    *   is too old
    */
   receive(message: Message): void;
   /**
-   * Appends a value to the log, if this replica leads. To recognise the value when it is applied,
+   * Appends a value to the log, if this server leads. To recognise the value when it is applied,
    * put an id into it.
    */
   propose(value: string): Acceptance | Refusal;
   /** Asks for a linearizable read. The id comes back in `reads` or `refusedReads`. */
   read(id: string): void;
   /**
-   * Changes the members or the leader, if this replica leads. Add a member with `AddLearner`, and
+   * Changes the members or the leader, if this server leads. Add a member with `AddLearner`, and
    * with `AddServer` once it has caught up. Without `force`, a majority of the new voters must have
    * been heard within the last election timeout.
    */
@@ -149,7 +149,7 @@ export interface RawNode {
   ready(): Ready | undefined;
   /** Says that the last `Ready` is done. @throws Error if there is none */
   advance(): void;
-  /** The role, the leader and the members, as this replica knows them. */
+  /** The role, the leader and the members, as this server knows them. */
   status(): View & { readonly applied: number };
 }
 
@@ -162,7 +162,7 @@ const CHANGES: readonly ClusterChange['type'][] = [
 ];
 const PARTS: readonly Key['part'][] = ['meta', 'snapshot', 'machine', 'log'];
 /**
- * With follower reads, this record counts the replica's starts, so that no two reads get the same
+ * With follower reads, this record counts the server's starts, so that no two reads get the same
  * name.
  */
 const STARTS: Key = { group: 0, part: 'meta', index: 1 };
@@ -399,7 +399,7 @@ class LoopNode implements RawNode {
 }
 
 /**
- * Starts a replica from its storage.
+ * Starts a server from its storage.
  * @throws TypeError if an option is wrong
  * @throws Error if the storage is damaged, or belongs to another protocol
  * @example

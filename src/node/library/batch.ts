@@ -5,7 +5,7 @@ export type Batch = readonly [header: Initial | Header, ...commands: readonly un
 
 /**
  * The text from `initialText`, with a prefix such as `v2:` from version 2 on. Only the log's first
- * batch uses it. A member sends `null` once it knows that the log contains an initial state.
+ * batch uses it. A server sends `null` once it knows that the log contains an initial state.
  */
 type Initial = string | null;
 

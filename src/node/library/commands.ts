@@ -4,7 +4,7 @@ import type { Outcome } from './machine.ts';
 import type { Encoding, Sender } from './sender.ts';
 
 /**
- * Sends a member's commands to the leader. Only one batch is in flight at a time, so commands are
+ * Sends a server's commands to the leader. Only one batch is in flight at a time, so commands are
  * applied in the order of the calls.
  */
 
@@ -125,7 +125,7 @@ export class CommandQueue<S, C> {
         if (command !== undefined && this.waiting.delete(command)) command.done(answer, version);
       }
       // With a later schedule, the leader's own next commands would just miss the entry that it
-      // appends for the other members.
+      // appends for the other servers.
       this.schedule('afterCallers');
     });
   }

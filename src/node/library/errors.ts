@@ -2,7 +2,7 @@ import type { Fault } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 
 /**
- * The base class of the errors with which a member's calls fail.
+ * The base class of the errors with which a server's calls fail.
  * @example
  * const cluster = createTestCluster({ initial: 0, apply: (_, n: number) => ({ state: n }) });
  * await cluster.member('a').submit(1);
@@ -97,7 +97,7 @@ export class AbortError extends ReplicationError {
 }
 
 /**
- * This member was stopped, has failed, or was removed from the cluster. After a failure, `cause` is
+ * This server was stopped, has failed, or was removed from the cluster. After a failure, `cause` is
  * the error.
  */
 export class StoppedError extends ReplicationError {

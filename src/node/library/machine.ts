@@ -75,7 +75,7 @@ export interface Evolving<S> {
    */
   readonly version?: number;
   /**
-   * The state machine of the version before. It applies all commands until every member has the new
+   * The state machine of the version before. It applies all commands until every server has the new
    * version.
    */
   readonly previous?: Evolving<unknown> & {
@@ -89,7 +89,7 @@ export interface Evolving<S> {
    */
   readonly migrate?: (state: never) => S;
   /**
-   * With false, this member does not notice that it applies commands differently, and deletes its
+   * With false, this server does not notice that it applies commands differently, and deletes its
    * stored checksums. Default: true.
    */
   readonly digests?: boolean;
@@ -101,17 +101,17 @@ export interface Evolving<S> {
  */
 export interface StateMachine<S, C, R = undefined> extends Evolving<S> {
   /**
-   * The state before the first command. All members adopt the value of the member that submits that
+   * The state before the first command. All servers adopt the value of the server that submits that
    * command, and ignore this option afterwards.
    */
   readonly initial: S;
   /**
-   * Gives the next state, and a result for the caller of `submit`. Every member runs it for every
+   * Gives the next state, and a result for the caller of `submit`. Every server runs it for every
    * command, so it must depend on its arguments alone. `time` is the cluster's time when the leader
    * took the command, in milliseconds since 1970. It never goes back.
    *
-   * Throw `RejectedError` to refuse a command. Any other exception stops the member, because
-   * another member might not throw. To recover, correct `apply` and start the member again.
+   * Throw `RejectedError` to refuse a command. Any other exception stops the server, because
+   * another server might not throw. To recover, correct `apply` and start the server again.
    */
   readonly apply: Apply<S, C, Next<S, R>>;
   /**
@@ -150,7 +150,7 @@ export interface Box<S> {
    */
   readonly floor?: number | undefined;
   /**
-   * No command was applied yet, so this is the member's own initial state, which the log will
+   * No command was applied yet, so this is the server's own initial state, which the log will
    * replace.
    */
   readonly isLocal?: true;
@@ -167,7 +167,7 @@ export interface Outcome {
 
 /**
  * The maximum JSON length of one command or result. A batch stops when its results reach this
- * total, and the member resends the remaining commands. Replaying a log depends on this number, so
+ * total, and the server resends the remaining commands. Replaying a log depends on this number, so
  * it must not change.
  */
 export const MAX_VALUE: number = 2 ** 22;

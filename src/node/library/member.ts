@@ -19,12 +19,12 @@ import { exported, saved } from './saving.ts';
 import { Sender } from './sender.ts';
 import { snapshotLines } from './snapshot-file.ts';
 
-/** The promise-based API of one cluster member, on top of the callback-based server. */
+/** The promise-based API of one server, on top of its callbacks. */
 
 export interface CallOptions {
   /**
    * Milliseconds until the call fails with `TimeoutError`; `Infinity` waits for ever. Default: the
-   * member's `timeout`.
+   * server's `timeout`.
    */
   readonly timeout?: number | undefined;
   /** Makes the call fail with `AbortError`. */
@@ -39,17 +39,17 @@ export interface ChangeOptions extends CallOptions {
   readonly force?: boolean | undefined;
 }
 
-/** How far a member had come at its latest report. */
+/** How far a server had come at its latest report. */
 export interface MemberLag {
   /** The index of the last log entry that it has applied. */
   readonly applied: number;
   /** The number of committed entries that it has not applied. */
   readonly entries: number;
-  /** Milliseconds since the report arrived. A running member reports with every third heartbeat. */
+  /** Milliseconds since the report arrived. A running server reports with every third heartbeat. */
   readonly reportAge: number;
 }
 
-/** The cluster, as one member knows it. It may be out of date. */
+/** The cluster, as one server knows it. It may be out of date. */
 export interface MemberStatus {
   /**
    * `learner` also covers a server that is not a member. A voter that has failed or stopped is a
@@ -57,7 +57,7 @@ export interface MemberStatus {
    */
   readonly role: Role;
   readonly leader: string | undefined;
-  /** In pull-based Raft, the member from which this one pulls entries. */
+  /** In pull-based Raft, the server from which this one pulls entries. */
   readonly syncSource?: string;
   /** The term of Raft, or the ballot of MultiPaxos. */
   readonly term: number;
@@ -66,54 +66,54 @@ export interface MemberStatus {
 }
 
 export interface MemberEvents<S> {
-  /** This member's role has changed, or it knows of a different leader. */
+  /** This server's role has changed, or it knows of a different leader. */
   readonly role: MemberStatus;
-  /** This member has applied one or more commands. */
+  /** This server has applied one or more commands. */
   readonly state: S;
-  /** This member has failed and stopped. Without a listener, the error ends the process. */
+  /** This server has failed and stopped. Without a listener, the error ends the process. */
   readonly error: Error;
 }
 
 /**
- * One member of a cluster. Every call works on every member, leader or not, and settles exactly
+ * One member of a cluster. Every call works on every server, leader or not, and settles exactly
  * once. Calls fail with a `ReplicationError`.
  */
 export interface Member<S, C, R = undefined> {
   readonly name: string;
   /**
-   * This member's copy of the state. It may lack recent commands, even the member's own. Use `read`
+   * This server's copy of the state. It may lack recent commands, even the server's own. Use `read`
    * for an up-to-date state.
    */
   readonly state: S;
   readonly status: MemberStatus;
-  /** The cluster's unique id, once this member has learned it. */
+  /** The cluster's unique id, once this server has learned it. */
   readonly clusterId: string | undefined;
   /**
-   * The index of the last log entry that this member has applied. An entry contains any number of
+   * The index of the last log entry that this server has applied. An entry contains any number of
    * commands.
    */
   readonly applied: number;
   /**
-   * The lag of every voter and learner, by name. It is `undefined` for a member that has not
+   * The lag of every voter and learner, by name. It is `undefined` for a server that has not
    * reported since this one started.
    */
   readonly lag: Readonly<Record<string, MemberLag | undefined>>;
   /**
-   * The version of the state machine that this member has reached in the log. It is below the
-   * option `version` until every member is upgraded.
+   * The version of the state machine that this server has reached in the log. It is below the
+   * option `version` until every server is upgraded.
    */
   readonly version: number;
   /**
-   * Applies a command once, on all members, and gives its result. The commands of one member are
+   * Applies a command once, on all servers, and gives its result. The commands of one server are
    * applied in the order of the calls.
    */
   submit(command: C, options?: CallOptions): Promise<R>;
   /**
-   * A linearizable read. The state includes every command that any member had answered before this
+   * A linearizable read. The state includes every command that any server had answered before this
    * call.
    */
   read(options?: CallOptions): Promise<S>;
-  /** A linearizable read that returns `query(state)`. The query runs on this member. */
+  /** A linearizable read that returns `query(state)`. The query runs on this server. */
   read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
   /**
    * Adds a member that listens at `host:port`, and waits until it has caught up and votes. With
@@ -126,20 +126,20 @@ export interface Member<S, C, R = undefined> {
     options?: ChangeOptions & { readonly learner?: boolean },
   ): Promise<void>;
   /**
-   * Removes a member, which may be the leader or this member. Stop the removed member afterwards.
+   * Removes a member, which may be the leader or this server. Stop the removed member afterwards.
    * Removing a name that is not a member succeeds. A pending `addMember` of that name fails with
    * `RejectedError`, unless its caller has been cut off ever since that call.
    */
   removeMember(name: string, options?: ChangeOptions): Promise<void>;
   /**
-   * Makes all members connect to a member at a new `host:port`, and waits until a majority has
-   * stored that. Restart that member with the new `address`.
+   * Makes all servers connect to a server at a new `host:port`, and waits until a majority has
+   * stored that. Restart that server with the new `address`.
    */
   changeAddress(name: string, address: string, options?: CallOptions): Promise<void>;
-  /** Makes a member the leader. */
+  /** Makes a server the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
   /**
-   * Saves the whole state in this member's data directory, and drops the log before it. Gives the
+   * Saves the whole state in this server's data directory, and drops the log before it. Gives the
    * index of the snapshot's last entry.
    */
   snapshot(options?: CallOptions): Promise<number>;
@@ -162,12 +162,12 @@ export interface Member<S, C, R = undefined> {
   ): () => void;
   /**
    * Refuses new calls, gives the pending ones 3 seconds to finish, transfers leadership, and
-   * closes the connections and the data directory. The member remains part of the cluster.
+   * closes the connections and the data directory. The server remains part of the cluster.
    */
   stop(): Promise<void>;
 }
 
-/** The environment of a member: a real process or a test cluster. */
+/** The environment of a server: a real process or a test cluster. */
 export interface Host<S> extends Scheduler {
   readonly server: LockstepServer<Box<S>, Batch, readonly Outcome[]>;
   /** The cluster's name. */
@@ -183,7 +183,7 @@ export interface Host<S> extends Scheduler {
   after(milliseconds: number, f: () => void): Cancel;
   /** Registers a pending call. Returns a function to call when that call has settled. */
   track?(): () => void;
-  /** Returns the reason why a member cannot be added at this address, if there is one. */
+  /** Returns the reason why a server cannot be added at this address, if there is one. */
   whyNotAt(name: string, address: string, hasVote: boolean): string | undefined;
   /**
    * @param halt to be called when `isIdle` holds or the host cannot wait any longer, before the
@@ -203,7 +203,7 @@ interface Waiting {
 /** Settles a call with the return value or the exception of `outcome`. */
 type Settle<T> = (outcome: () => T) => void;
 
-/** A stopping member refuses a `new` call, but serves a step of a `pending` call until it halts. */
+/** A stopping server refuses a `new` call, but serves a step of a `pending` call until it halts. */
 type CallKind = 'new' | 'pending';
 
 /** Milliseconds until a read is repeated while the checksums of members differ. */
@@ -323,7 +323,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return this.seen === undefined ? [] : membersOf(this.seen.view);
   }
 
-  /** Whether any command of this member is still unanswered. */
+  /** Whether any command of this server is still unanswered. */
   get hasCommands(): boolean {
     return !this.commands.isEmpty;
   }
@@ -385,7 +385,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.checkRunning();
     this.pendingExports += 1;
     try {
-      // The read must wait for the draft even if the member is stopping, because a later export
+      // The read must wait for the draft even if the server is stopping, because a later export
       // cannot cancel an export that has no draft.
       await replaceBackup(path, async (draft) =>
         fillDraft(draft, await this.look(options, linesOf, 'pending')),
@@ -426,13 +426,13 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     const { directory } = this.host;
     if (directory !== undefined && !isAddress(address))
       throw new RejectedError(`not HOST:PORT: ${JSON.stringify(address)}`);
-    // This member may not have heard of a recent addition yet.
+    // This server may not have heard of a recent addition yet.
     if (!this.names.includes(name)) await this.look(options, () => {});
     if (!this.names.includes(name))
       throw new RejectedError(`${name} is not a member: add it with addMember`);
     return this.call(options, (settle) => {
       let forget: () => void;
-      // The address spreads without a leader, because the majority may need the moved member. It
+      // The address spreads without a leader, because the majority may need the moved server. It
       // travels ahead of the messages that confirm a read.
       const announce = (): void => {
         forget = this.addReader(() =>
@@ -472,7 +472,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return this.stopping;
   }
 
-  /** Fails all pending and future calls, and gives up the member's role. */
+  /** Fails all pending and future calls, and gives up the server's role. */
   halt(message: string, cause?: Error): void {
     this.ended ??= { message, ...(cause && { cause }) };
     this.isHalted = true;
@@ -487,7 +487,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     queueMicrotask(() => void this.stop().finally(() => this.emit('error', error)));
   }
 
-  /** @throws StoppedError if the member is stopping, has stopped or has failed */
+  /** @throws StoppedError if the server is stopping, has stopped or has failed */
   private checkRunning(): void {
     if (this.ended !== undefined)
       throw new StoppedError(this.ended.message, false, this.ended.cause);

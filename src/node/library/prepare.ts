@@ -36,7 +36,7 @@ export type Warn = (event: string, reason: string) => void;
 export interface Prepared<S, C> {
   readonly app: App<S>;
   readonly lineage: Lineage<S, C>;
-  /** Adds this member's initial state to a batch that has none. */
+  /** Adds this server's initial state to a batch that has none. */
   readonly withInitial: (batch: Batch) => Batch;
 }
 
@@ -59,7 +59,7 @@ function begun<S, C>(initial: string | null | undefined, lineage: Lineage<S, C>)
 function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): Box<S> {
   const { version, initial, floor = before.floor } = headerOf(batch);
   const old = before.isLocal ? begun(initial, lineage) : before;
-  // The next codec may not add the same defaults, so all members add them now.
+  // The next codec may not add the same defaults, so all servers add them now.
   const box = lineage.migrated(
     (floor ?? 1) > (old.version ?? 1) ? lineage.copied(old) : old,
     version,

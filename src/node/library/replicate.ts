@@ -14,15 +14,15 @@ import type { Apply, Inferred, Machine, Next, ResultOf, StateMachine } from './m
 import { checkTimeout, type Host, type Member, MemberHandle } from './member.ts';
 import { type Prepared, prepare, type Warn } from './prepare.ts';
 
-/** Starts a member with a data directory and TCP connections. */
+/** Starts a server with a data directory and TCP connections. */
 
 /** The options of `replicate`. */
 export type ReplicateOptions<S, C, R = undefined> = StateMachine<S, C, R> & MemberOptions;
 
-/** Where and how a member runs. */
+/** Where and how a server runs. */
 export interface MemberOptions {
   /**
-   * The name of this member. A member that has lost its data directory must come back under a new
+   * The name of this server. A server that has lost its data directory must come back under a new
    * name.
    */
   readonly name: string;
@@ -32,20 +32,20 @@ export interface MemberOptions {
    */
   readonly members: Readonly<Record<string, string>>;
   /**
-   * The `host:port` at which this member listens. Required if `members` does not list this member,
+   * The `host:port` at which this server listens. Required if `members` does not list this server,
    * or lists an address behind NAT.
    */
   readonly address?: string | undefined;
-  /** This member's own data directory. It is created if it is missing. */
+  /** This server's own data directory. It is created if it is missing. */
   readonly data: string;
-  /** Must be the same on every member, and is stored in the data directory. Default: `raft`. */
+  /** Must be the same on every server, and is stored in the data directory. Default: `raft`. */
   readonly protocol?: ProtocolName | undefined;
   /** The default time limit of calls, in milliseconds. Default: 10,000. */
   readonly timeout?: number | undefined;
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number | undefined;
   /**
-   * The election timeout in milliseconds. A member that hears no leader runs for election after 1
+   * The election timeout in milliseconds. A server that hears no leader runs for election after 1
    * to 1.5 times this time. Default: 1000.
    */
   readonly election?: number | undefined;
@@ -59,21 +59,21 @@ export interface MemberOptions {
    * requires `key`, `tls` or `insecure`.
    */
   readonly key?: string | undefined;
-  /** Encrypts the connections between members. */
+  /** Encrypts the connections between servers. */
   readonly tls?: Certificates | undefined;
   readonly insecure?: boolean | undefined;
   /**
-   * Skips the wait for the other members at the very first start. Never set it for a member that
+   * Skips the wait for the other servers at the very first start. Never set it for a server that
    * has lost its data directory.
    */
   readonly isNew?: boolean | undefined;
   /**
-   * Bootstraps a cluster. Set it on each member that `members` lists, for its first start only.
-   * Without it, such a member refuses an empty data directory. `restore` does not need it.
+   * Bootstraps a cluster. Set it on each server that `members` lists, for its first start only.
+   * Without it, such a server refuses an empty data directory. `restore` does not need it.
    */
   readonly bootstrap?: boolean | undefined;
   /**
-   * Members that are gone for ever. A member whose data directory is an old copy otherwise waits
+   * Servers that are gone for ever. A server whose data directory is an old copy otherwise waits
    * for every voter.
    */
   readonly recoverWithout?: readonly string[] | undefined;
@@ -92,7 +92,7 @@ export interface MemberOptions {
    * `console.warn`.
    */
   readonly log?: (message: string) => void;
-  /** Ends the wait for the other members at the very first start. */
+  /** Ends the wait for the other servers at the very first start. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -175,7 +175,7 @@ export function serverOptions(options: MemberOptions): ServerOptions {
     peers: { ...members, [name]: own },
     listen: address ?? own,
     tuning: { heartbeat, election },
-    // A joining member need not wait for the others, because it is passive until it is added. They
+    // A joining server need not wait for the others, because it is passive until it is added. They
     // tell it if it has lost a data directory.
     isNew: options.isNew === true || members[name] === undefined,
   };
@@ -190,7 +190,7 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
     !('code' in error)
   )
     throw new AbortError(false, signal.reason);
-  // The lists of initial members usually differ because a joining member has listed itself.
+  // The lists of initial members usually differ because a joining server has listed itself.
   if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message)))
     throw error;
   throw new StoreError(
@@ -203,7 +203,7 @@ function explained(error: unknown, signal: AbortSignal | undefined): never {
  * `members` run, so start them at the same time. Later, a majority is enough.
  * @throws OptionError if an option is wrong
  * @throws InvalidValueError if the initial state would not survive its codec
- * @throws StoreError if the data directory is in use, damaged, or belongs to another member or
+ * @throws StoreError if the data directory is in use, damaged, or belongs to another server or
  *   cluster, or if an initial member's data directory is empty without `bootstrap`
  * @throws AbortError if the signal ends the wait
  * @throws Error if the port is taken
@@ -237,7 +237,7 @@ export function warnerOf({ self, log }: ServerOptions): Warn {
   return (event, reason) => emit({ level: 'warn', event, reason });
 }
 
-/** Starts a member whose options are checked. */
+/** Starts a server whose options are checked. */
 export async function startMember<S, C, R>(
   options: MemberOptions,
   given: ServerOptions,

@@ -17,7 +17,7 @@ import { readSnapshotFile } from './snapshot-file.ts';
 /** Bootstraps a new cluster with the state of an old one. */
 
 /**
- * The application that replays a member's data directory. A log of MultiPaxos may lack the batch
+ * The application that replays a server's data directory. A log of MultiPaxos may lack the batch
  * with the initial state.
  */
 export function salvaging<S, C>({ app, withInitial }: Prepared<S, C>): Prepared<S, C>['app'] {
@@ -58,12 +58,12 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
 }
 
 /**
- * Starts the only member of a new cluster, with the state of an old cluster. Add the other members
+ * Starts the only member of a new cluster, with the state of an old cluster. Add the other servers
  * with `addMember`, and use `replicate` with the same options for later starts. If it fails or is
  * killed, call it again: `replicate` refuses the unfinished data directory.
- * @param source a file from `exportSnapshot`, or the data directory of a stopped member. Every
- *   command in that member's log is applied.
- * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
+ * @param source a file from `exportSnapshot`, or the data directory of a stopped server. Every
+ *   command in that server's log is applied.
+ * @throws OptionError unless `members` lists only this server, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
  * @remarks
  * The restore fails if the codec gives another state than the one that was saved, unless you pass
@@ -114,7 +114,7 @@ export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S
     { ...prepared, app },
     true,
   );
-  // Until the member is returned, a failure must reject this call instead of ending the process.
+  // Until the server is returned, a failure must reject this call instead of ending the process.
   const removeListener = member.on('error', () => {});
   try {
     // The state is in no log, so only a snapshot carries it to the disk and to new members.

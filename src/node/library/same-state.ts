@@ -262,7 +262,7 @@ export function restored<S>(
   return { copy, isChanged };
 }
 
-/** A state, and the codec of the member that has it. */
+/** A state, and the codec of the server that has it. */
 interface Held<S> {
   readonly state: S;
   readonly codec: Codec<S> | undefined;

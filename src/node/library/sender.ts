@@ -22,7 +22,7 @@ function encodingOf<C>(command: C, codec: Codec<C> | undefined): Encoding {
 }
 
 /**
- * Writes a member's batches for the version that the cluster runs, which is older than the member's
+ * Writes a server's batches for the version that the cluster runs, which is older than the server's
  * own during an upgrade.
  */
 export class Sender<S, C> {
@@ -67,7 +67,7 @@ export class Sender<S, C> {
   open(): number | undefined {
     const version = this.server.format;
     if (version === undefined || version >= this.prepared.lineage.oldest) return version;
-    // This program lacks that version's codecs. If the cluster is new, this member's initial state
+    // This program lacks that version's codecs. If the cluster is new, this server's initial state
     // raises the version.
     this.request(version);
     return undefined;
@@ -89,7 +89,7 @@ export class Sender<S, C> {
     });
   }
 
-  /** Call it with the member's state after each turn. It makes an idle cluster migrate. */
+  /** Call it with the server's state after each turn. It makes an idle cluster migrate. */
   follow({ isLocal, version: current = 1 }: Box<S>): void {
     if (isLocal) return;
     this.isBegun = true;

@@ -35,7 +35,7 @@ export interface TestClusterOptions {
 export interface TestCluster<S, C, R = undefined> {
   /** Simulated milliseconds since the start. */
   readonly now: number;
-  /** Returns a member. A restart creates a new object, so call this again afterwards. */
+  /** Returns a server. A restart creates a new object, so call this again afterwards. */
   member(name: string): Member<S, C, R>;
   /** Waits until there is a leader that a majority follows. */
   leader(): Promise<Member<S, C, R>>;
@@ -44,21 +44,21 @@ export interface TestCluster<S, C, R = undefined> {
   /** Cuts these members off from all others, until `heal`. They still reach one another. */
   partition(...names: readonly string[]): void;
   heal(): void;
-  /** Kills a member, like `kill -9`. The data on its disk survives. */
+  /** Kills a server, like `kill -9`. The data on its disk survives. */
   crash(name: string): void;
   /**
-   * Starts a member from its disk. A new name starts with an empty disk, and waits for `addMember`,
+   * Starts a server from its disk. A new name starts with an empty disk, and waits for `addMember`,
    * which takes any address.
    */
   start(name: string): Member<S, C, R>;
   /**
-   * Deploys other code: members that start from now on run this state machine, and running members
+   * Deploys other code: servers that start from now on run this state machine, and running servers
    * keep theirs. Returns this cluster with the new types.
    */
   deploy<T, D, F extends Apply<T, D>>(machine: Inferred<T, D, F>): TestCluster<T, D, ResultOf<F>>;
   /**
-   * Waits until all running members have applied all commands, and gives their state.
-   * @throws Error if a member has failed, if their states differ, or if they do not catch up in a
+   * Waits until all running servers have applied all commands, and gives their state.
+   * @throws Error if a server has failed, if their states differ, or if they do not catch up in a
    *   simulated minute
    * @throws InvalidValueError if the state would not survive its codec
    */
@@ -88,7 +88,7 @@ const POLL = 10;
 const SLICE = 10_000;
 
 /**
- * The environment of a member on a simulated machine. `lockstep simulate` uses it too.
+ * The environment of a server on a simulated machine. `lockstep simulate` uses it too.
  */
 export function simulatedHost<S>(
   server: Host<S>['server'],
@@ -111,7 +111,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   private readonly options: Options<S, C>;
   /** The state machine of the members that start next. */
   private deployed: Machine<S, C>;
-  /** Each member's latest run, even if it has ended. */
+  /** Each server's latest run, even if it has ended. */
   private readonly runs: Map<
     string,
     { readonly machine: Machine<S, C>; readonly server: Host<S>['server'] }
@@ -121,7 +121,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   private readonly handles: Map<string, MemberHandle<S, C, R>> = new Map();
   private readonly failures: Map<string, Error> = new Map();
   private readonly cuts: { readonly names: readonly string[]; mend: () => void }[] = [];
-  /** For each member in a planned stop, a function to call when its process has ended. */
+  /** For each server in a planned stop, a function to call when its process has ended. */
   private readonly stopping: Map<string, () => void> = new Map();
   private starts = 0;
   private calls = 0;
@@ -294,7 +294,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     return server;
   }
 
-  /** Takes the steps of a real member's planned stop, unless the process ends first. */
+  /** Takes the steps of a real server's planned stop, unless the process ends first. */
   private async stop(name: string, server: Host<S>['server'], clients: Clients): Promise<void> {
     const { machines } = this;
     if (machines.process(name) !== server) return clients.halt();
