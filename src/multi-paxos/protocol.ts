@@ -111,7 +111,7 @@ export function restart(c: MultiPaxosConfig, _: string, d: MultiPaxosDurable): M
 /**
  * MultiPaxos as a `Protocol`, for drivers and model checkers.
  * @example
- * console.log(protocol.init({ servers: ['a'], order: ['a'] }, 'a').commit); // => 0
+ * console.log(protocol.init({ replicas: ['a'], order: ['a'] }, 'a').commit); // => 0
  */
 export const protocol: Protocol<
   MultiPaxosConfig,

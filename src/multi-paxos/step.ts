@@ -298,7 +298,7 @@ function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
 /**
  * Handles one event at server i. The function is pure, and is defined for every state and event.
  * @example
- * const c = { servers: ['a', 'b'], order: ['a', 'b'] };
+ * const c = { replicas: ['a', 'b'], order: ['a', 'b'] };
  * const after = step(c, 'a', protocol.init(c, 'a'), { type: 'ElectionTimeout' });
  * console.log(after.state.phase); // => prepare
  */

@@ -5,7 +5,7 @@ import type { MultiPaxosInput, MultiPaxosState } from './types.ts';
  * The election timer restarts when the server starts a ballot, makes a promise, or hears from a
  * leader.
  * @example
- * const c = { servers: ['a', 'b'], voters: ['a', 'b'] };
+ * const c = { replicas: ['a', 'b'], voters: ['a', 'b'] };
  * const before = protocol.init(c, 'a');
  * const { state, taken } = step(c, 'a', before, { type: 'ElectionTimeout' });
  * console.log(restartsTimer(before, state, taken)); // => true
