@@ -546,9 +546,9 @@ export function usesChance(model: Model): boolean {
 }
 
 /**
- * Whether two complete searches of the model may reach different states, so that neither is a
- * proof. The clock is also `TLCGet("duration")` and `TLCGet("stats").duration`. The key and the
- * record can be passed to other operators, so any use of that name beside `TLCGet` counts.
+ * Whether two complete searches of the model may reach different states, so that neither is
+ * exhaustive. The clock is also `TLCGet("duration")` and `TLCGet("stats").duration`. The key and
+ * the record can be passed to other operators, so any use of that name beside `TLCGet` counts.
  */
 export function usesChanceOrClock(model: Model): boolean {
   const isDuration = (x: Expr): boolean =>
