@@ -9,7 +9,8 @@ export {
   type StepDifference,
 } from './api/difference.ts';
 export { definitionPlace } from './api/host.ts';
-export type { UserFunction } from './api/types.ts';
+export type { Served } from './api/served.ts';
+export type { LogsSubject, SpecSubject, UserFunction } from './api/types.ts';
 export { functionAt, functionsOf } from './open/code-node.ts';
 export { withCommitted } from './open/committed-node.ts';
 export {
@@ -31,13 +32,15 @@ export { type Made, openBrowser, pageFolder, serve } from './open/serve-node.ts'
 export { checkSite, writeSite } from './open/site-node.ts';
 export { stepDifference } from './open/step-difference.ts';
 export {
+  checkSubject,
   LOG,
-  logsDocument,
   logsIn,
+  logsSubject,
   protocolLink,
   protocolNames,
   storyLink,
   storyNames,
+  subjectTitle,
 } from './open/subjects-node.ts';
 export type { Machine, State } from './session/machine.ts';
 export { waysThrough } from './session/search.ts';

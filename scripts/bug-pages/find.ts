@@ -194,9 +194,11 @@ async function counterexample(
   const files = [...texts].map(([path, text]) => ({ path, text }));
   const checked = await library.check({ kind: 'spec', module: spec, config, files }, () => true);
   const trace = checked.counterexample?.itf;
-  return trace === undefined
-    ? undefined
-    : session.load({ path: 'counterexample.itf.json', text: trace }).catch(() => undefined);
+  if (trace === undefined) return undefined;
+  const followed = await session
+    .load({ path: 'counterexample.itf.json', text: trace })
+    .catch(() => undefined);
+  return followed?.refused === undefined ? followed?.path : undefined;
 }
 
 /**

@@ -9,24 +9,29 @@ import { usageError } from '../../checker/index.ts';
 import {
   actionOf,
   checkSite,
+  checkSubject,
   differenceQuery,
   formatCycle,
   functionAt,
   functionsOf,
   LOG,
-  logsDocument,
+  type LogsSubject,
   logsIn,
+  logsSubject,
   type Made,
   openBrowser,
   pageFolder,
   parseDifference,
   protocolLink,
   protocolNames,
+  type Served,
+  type SpecSubject,
   SUBJECT_FILE,
   serve,
   storyLink,
   storyNames,
   subjectOf,
+  subjectTitle,
   type UserFunction,
   withCommitted,
   writeSite,
@@ -176,15 +181,20 @@ interface Wanted {
   /** The fragment of the URL. */
   readonly link: string;
   readonly made: Made;
+  /** The user's own specification or logs. */
+  readonly subject?: SpecSubject | LogsSubject;
 }
 
 /**
  * Serves a generated subject file. It is generated once now, so that errors appear in the terminal
  * and not in the browser.
  */
-function withSubjectFile(make: () => string, at = ''): Wanted {
-  make();
-  return { link: `#file/${SUBJECT_FILE}${at}`, made: new Map([[`/${SUBJECT_FILE}`, make]]) };
+function withSubjectFile(make: () => SpecSubject | LogsSubject, at = ''): Wanted {
+  return {
+    link: `#file/${SUBJECT_FILE}${at}`,
+    made: new Map([[`/${SUBJECT_FILE}`, () => JSON.stringify(make())]]),
+    subject: make(),
+  };
 }
 
 /** The options that a protocol does not take. */
@@ -238,7 +248,7 @@ async function wantedBy(host: Host, subjects: readonly string[], flags: Flags): 
       (option) => flags[option] !== undefined,
     );
     if (unused !== undefined) throw usageError(`--${unused} does not go with trace logs`);
-    return withSubjectFile(() => logsDocument(cwd, subjects));
+    return withSubjectFile(() => logsSubject(cwd, subjects));
   }
   if (others.length > 0)
     throw usageError(
@@ -283,16 +293,16 @@ async function wantedFiles(
     const files = findModel(cwd, argv, spec, hasBoth ? flags : { ...flags, config });
     const functions =
       code === undefined ? [] : functionsOf(cwd, code.catalogue, code.selected, files);
-    return subjectText(cwd, files, functions, flags);
+    return specSubject(cwd, files, functions, flags);
   }, queryOf(flags));
 }
 
-function subjectText(
+function specSubject(
   cwd: string,
   files: SpecFiles,
   ofBinding: readonly UserFunction[],
   { code, differs, call, out }: Flags,
-): string {
+): SpecSubject {
   const difference = parseDifference(differs, undefined, call);
   const reported =
     code === undefined || difference === undefined
@@ -302,19 +312,24 @@ function subjectText(
 
   const subject = { ...subjectOf(files), ...(functions.length > 0 && { functions }) };
   // A static site must not publish text that the user has removed.
-  return JSON.stringify(out === undefined ? withCommitted(cwd, subject) : subject);
+  return out === undefined ? withCommitted(cwd, subject) : subject;
 }
 
 async function run(host: Host, subjects: readonly string[], flags: Flags): Promise<number> {
   const { io } = host;
-  const { link, made: subject } = await wantedBy(host, subjects, flags);
-  // The command may contain a path of this machine, so a static site does not get it.
-  const hosted = JSON.stringify({
+  const { link, made: files, subject } = await wantedBy(host, subjects, flags);
+  const served: Served = {
     url: hostedExplorer(io.cwd),
+    // The command may contain a path of this machine, so a static site does not get it.
     command: flags.out === undefined ? lockstepCommand() : undefined,
-  });
-  if (flags.out !== undefined) checkSite(io.cwd, flags.out);
-  const made: Made = new Map([...subject, ['/hosted.json', () => hosted]]);
+    opened: subject && { title: subjectTitle(subject), link },
+  };
+  if (flags.out !== undefined) {
+    checkSite(io.cwd, flags.out);
+    // A served page shows the error itself, and reads the corrected files after a reload.
+    if (subject !== undefined) checkSubject(subject);
+  }
+  const made: Made = new Map([...files, ['/hosted.json', () => JSON.stringify(served)]]);
   const showsFailure = flags.at !== undefined && flags.out === undefined;
   const folder = pageFolder(showsFailure);
   if (flags.out !== undefined) {

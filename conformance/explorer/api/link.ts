@@ -34,7 +34,7 @@ export interface Link {
    */
   readonly subject: string;
   readonly trail: Trail;
-  /** The fingerprint of the state that was shown. */
+  /** The fingerprint of the state that was shown, or of the recording. */
   readonly state: string | undefined;
   readonly story: string | undefined;
   /** The step that a report points at in that state. */
@@ -44,10 +44,14 @@ export interface Link {
    * long for a URL.
    */
   readonly line?: number | undefined;
+  /** The group of a cluster's logs, if the user chose one. */
+  readonly group?: number | undefined;
 }
 
-export function formatLink({ subject, trail, state, story, difference, line }: Link): string {
-  if (line !== undefined) return `#${subject}?line=${line}`;
+export function formatLink(link: Link): string {
+  const { subject, trail, state, story, difference, line, group } = link;
+  if (line !== undefined)
+    return `#${subject}?line=${line}${group === undefined ? '' : `&group=${group}`}&state=${state}`;
   const { path, at, marks } = trail;
   const words = [`path=${keyOf(path)}`];
   if (at !== path.steps.length) words.push(`at=${at}`);
@@ -76,10 +80,12 @@ export function parseLink(hash: string): Link | undefined {
     words.get('call') ?? undefined,
   );
   const [line] = numbers(words.get('line'));
+  const [group] = numbers(words.get('group'));
   return {
     subject,
     trail,
     line,
+    group,
     state: words.get('state') ?? undefined,
     story: words.get('story') ?? undefined,
     difference,

@@ -4,6 +4,9 @@ import type { Path, Step, View } from './types.ts';
 
 export type Call = Pick<Step, 'action' | 'parameters'>;
 
+/** The page fetches and lists every state of a path, so it opens no longer trace or search result. */
+export const MAX_PATH = 5000;
+
 /** Such as `Timeout(s1)`. */
 export function labelOf({ action, parameters }: Call): string {
   return parameters.length === 0 ? action : `${action}(${parameters.join(', ')})`;

@@ -23,7 +23,14 @@ export type Subject =
       readonly mutant?: string;
     }
   | SpecSubject
-  | { readonly kind: 'logs'; readonly files: readonly TextFile[] };
+  | LogsSubject;
+
+export interface LogsSubject {
+  readonly kind: 'logs';
+  readonly files: readonly TextFile[];
+  /** The group to show. Default: the first one that is rejected, or else the first one. */
+  readonly group?: number | undefined;
+}
 
 export interface SpecSubject {
   readonly kind: 'spec';
@@ -80,7 +87,10 @@ export interface About {
   readonly variables: readonly string[];
   /** In the order of Next. */
   readonly actions: readonly AboutAction[];
+  /** The invariants, which a search can name. */
   readonly properties: readonly string[];
+  /** Set if the model itself plants a bug, in the specification or with a constant. */
+  readonly hasOwnBug?: boolean;
   /** The mutant's changes to the code. */
   readonly changes: readonly Change[];
   /** Set if the subject is a recording, which has only one path. */
@@ -95,16 +105,31 @@ export interface Change {
 }
 
 export interface Recording {
+  readonly protocol: string;
+  /** The group that is shown, and the number of groups in the logs. */
+  readonly group: number;
+  readonly groups: number;
   /** The length of the recording. */
   readonly steps: number;
   /** The number of steps up to the most interesting state. */
   readonly at: number;
+  /** Whether the specification rejects the line after the last step. */
+  readonly isRejected: boolean;
   /** States the recording's size, and whether the specification explains it. */
   readonly summary: string;
   /** Explains why no step follows the last one. */
   readonly end: string;
-  /** The action of each step. */
-  readonly actions: readonly string[];
+  /** The elections, commits and restarts, in their order. */
+  readonly milestones: readonly Milestone[];
+  /** The variables whose values are incomplete, because validation drops what no step reads. */
+  readonly trimmed: readonly string[];
+}
+
+export interface Milestone {
+  /** The number of the step, from 1. */
+  readonly at: number;
+  readonly sign: 'leader' | 'crash' | 'commit';
+  readonly text: string;
 }
 
 export interface AboutAction {
@@ -149,6 +174,8 @@ export interface View {
   readonly scene: Scene | undefined;
   /** The steps that the specification or the code can take, in the order of Next. */
   readonly steps: readonly Step[];
+  /** The step with which the path first left the model's bounds, or 0 for its initial state. */
+  readonly leftBoundsAt?: number | undefined;
   /** The invariants. */
   readonly properties: readonly Property[];
   /**
@@ -287,6 +314,10 @@ export interface Step {
   readonly keepsMessage: boolean;
   /** The server that takes the step, if there is exactly one. */
   readonly server: string | undefined;
+  /** How its next state differs from those of the other steps with this action and parameters. */
+  readonly effect?: string | undefined;
+  /** Set if the step is the first of the path that violates a constraint of the model. */
+  readonly leavesBounds?: boolean;
   /** The `file:line` of the step in the log. */
   readonly logged?: string;
 }
@@ -405,7 +436,10 @@ export interface Session {
   reportedCause(path: Path, difference: StepDifference): Promise<Cause | undefined>;
   /** The text of a file that a place names. */
   text(path: string): Promise<string>;
-  /** Extends a path by a random walk that depends only on the seed. */
+  /**
+   * Extends a path by a random walk that depends only on the seed. Like a search, it stays within
+   * the model's bounds unless the path has already left them.
+   */
   walk(path: Path, seed: number, steps: number): Promise<Path>;
   /**
    * Finds the nearest state after a path in which a TLA+ expression is true. `progress` receives
@@ -418,16 +452,32 @@ export interface Session {
     progress: (states: number) => boolean,
   ): Promise<SearchResult>;
   /**
-   * Finds the path of a recorded behaviour, in ITF or in TLC's formats.
-   * @throws Error with the location and the reason
+   * Follows a trace, in ITF or in TLC's formats, as far as the model allows.
+   * @throws Error with the location and the reason, if the trace cannot be read or cannot start
    */
-  load(file: TextFile): Promise<Path>;
+  load(file: TextFile): Promise<Followed>;
+}
+
+export interface Followed {
+  readonly path: Path;
+  /** Set if the trace continues with a step that the model does not allow. */
+  readonly refused?: {
+    readonly message: string;
+    readonly difference: StepDifference;
+    readonly cause: Cause | undefined;
+  };
 }
 
 export type SearchResult =
   | { readonly found: true; readonly path: Path }
-  /** `complete`: there is no such state within the model. */
-  | { readonly found: false; readonly states: number; readonly complete: boolean };
+  | {
+      readonly found: false;
+      readonly states: number;
+      /** Whether the search checked every state that it may reach. */
+      readonly complete: boolean;
+      /** Set if the model's bounds cut off some steps. */
+      readonly isBounded?: true;
+    };
 
 /** The built-in protocols and stories, and the functions that open a subject. */
 export interface Library {

@@ -110,6 +110,16 @@ export class Causes {
     };
   }
 
+  /** The action that comes nearest to a step that no action allows. */
+  nearest(step: Taken): StepName | undefined {
+    return this.own.objection(step)?.name;
+  }
+
+  /** Whether the specification allows a step. */
+  allows(step: Taken): boolean {
+    return this.own.allows(step) === true;
+  }
+
   /** For a path whose last step only the specification takes. @param guards those of the code */
   ofRefused(steps: readonly PathStep[], guards: readonly Guard[]): Cause | undefined {
     const events = this.eventsOf(steps);

@@ -18,6 +18,9 @@ export interface Reference {
 /** The one constant of the built-in specifications that switches a rule off. */
 const SWITCH = /\bPositionTerm = FALSE\b/;
 
+/** The text of a configuration, with that rule switched on. */
+export const withRuleOn = (config: string): string => config.replace(SWITCH, 'PositionTerm = TRUE');
+
 /**
  * Removes planted bugs, which replace definitions. Replacements of constants are bounds, and are
  * kept.
@@ -36,10 +39,7 @@ export function withoutMistakes(module: ResolvedModule, config: Config): Config 
 export function withoutBug(module: ResolvedModule, config: Config): Reference | undefined {
   const { path, text } = config.source;
   if (!/^\\\* expect: (violates|deadlock)/m.test(text)) return undefined;
-  const right = withoutMistakes(
-    module,
-    parseConfig({ path, text: text.replace(SWITCH, 'PositionTerm = TRUE') }),
-  );
+  const right = withoutMistakes(module, parseConfig({ path, text: withRuleOn(text) }));
   if (right.replacements.length === config.replacements.length && !SWITCH.test(text))
     return undefined;
   return orUndefined(() => ({

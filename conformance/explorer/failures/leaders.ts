@@ -46,7 +46,16 @@ export function victoryOf(now: Moment, name: string, term: number): Event {
   const absent = votes.find(
     (voter) => votesOf(now, voter, term).length > 0 && !votesOf(now, voter, term).includes(name),
   );
-  if (absent !== undefined) return won(` by counting ${absent}, which never voted for it`);
+  if (absent !== undefined) {
+    const earlier = [...history(now)]
+      .map((moment) => serverIn(moment, absent))
+      .find((voter) => voter?.votedFor === name && (voter.term ?? term) < term);
+    return won(
+      earlier === undefined
+        ? ` by counting ${absent}, which did not vote for it in that term`
+        : ` by counting ${absent}'s vote from term ${earlier.term}`,
+    );
+  }
   // Without messages, an election is one step in which the voters adopt the term.
   const adopters =
     step?.scene.servers.filter(

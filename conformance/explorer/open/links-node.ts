@@ -102,6 +102,7 @@ export function linkToTrace(
     const cycle = property === undefined || steps === undefined ? undefined : { property, steps };
     const text = writeItfTrace(cycle === undefined ? { ...itf, loop: undefined } : itf, heap);
     const way = recordedWay(machine, model, { path: 'trace.itf.json', text });
+    if (way.refused !== undefined) throw new Error(way.refused.message);
     return linkInFiles(files, wordsFor(files, asked), { ...atOf(way), cycle });
   } catch {
     // With a VIEW, the cycle may return to a state that only has the same view. The link then ends

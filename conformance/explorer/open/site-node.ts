@@ -1,16 +1,18 @@
 /** Writes the explorer to a folder, as a static site. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { hostedExplorer } from '../../runner/index-node.ts';
 import {
   checkReplaceable,
+  isOwnFile,
   isRegularFile,
   makeFolder,
   outputNames,
   readText,
   writeWhole,
 } from '../../support/index-node.ts';
+import { SUBJECT_FILE } from './links-node.ts';
 import { checkHostedUrl, resolvePreviews } from './previews-node.ts';
 import type { Made } from './serve-node.ts';
 
@@ -18,7 +20,8 @@ const INDEX = 'index.html';
 
 function signatureOf(path: string): RegExp {
   if (path.endsWith('.html')) return /<noscript>The explorer runs the specification in this page/;
-  if (path.endsWith('.json')) return /^\{("kind":"(spec|logs)"|("url":"[^"]*")?\}$)/;
+  if (path.endsWith('.json'))
+    return /^\{("kind":"(spec|logs)"|("url":"[^"]*",?)?(\}$|"opened":\{"title":))/;
   if (path.endsWith('.json.gz')) return /^\{"(spec|src|conformance)\//;
   // An image shows no author, so only its format and the index beside it identify it.
   if (path.endsWith('.png')) return /^.PNG/;
@@ -38,7 +41,7 @@ export function checkSite(cwd: string, out: string): void {
 }
 
 /**
- * Checks all files before it writes the first.
+ * Checks all files before it writes the first. The subject of an earlier site does not stay.
  * @param out a folder that has passed `checkSite`
  * @param page the folder of the built explorer
  * @throws TlaError `usage`
@@ -57,5 +60,7 @@ export function writeSite(cwd: string, out: string, page: string, made: Made): v
     makeFolder(cwd, dirname(path));
     writeWhole(cwd, path, content);
   }
+  const subject = resolve(cwd, out, SUBJECT_FILE);
+  if (!made.has(`/${SUBJECT_FILE}`) && isOwnFile(subject, signatureOf(subject))) rmSync(subject);
   resolvePreviews(resolve(cwd, out), hostedExplorer(cwd), [...built]);
 }

@@ -1,12 +1,15 @@
 /** Finds the protocols and trace logs that `lockstep explore` opens. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join, posix, resolve } from 'node:path';
+import { basename, join, posix, resolve } from 'node:path';
 import { bindings, catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isFolder, readTextFile } from '../../support/index-node.ts';
 import { joinNames } from '../api/link.ts';
 import { formatStoryLink } from '../api/story.ts';
+import type { LogsSubject, SpecSubject } from '../api/types.ts';
+import { protocolOfLogs } from '../session/log-session.ts';
+import { modelOf, specTexts } from '../session/spec.ts';
 import { stories } from '../stories/index.ts';
 
 export const storyNames = (): readonly string[] => stories.map(({ id }) => id);
@@ -58,13 +61,26 @@ export function logsIn(cwd: string, folder: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-export function logsDocument(cwd: string, paths: readonly string[]): string {
+export function logsSubject(cwd: string, paths: readonly string[]): LogsSubject {
   const logs = paths.flatMap((path) => (isFolder(cwd, path) ? logsIn(cwd, path) : [path]));
   const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
   if (missing !== undefined)
     throw usageError(`The log ${missing} cannot be read: there is no such file`);
-  return JSON.stringify({
+  return {
     kind: 'logs',
     files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })),
-  });
+  };
+}
+
+/** @throws TlaError if the page could not open the subject, as for a syntax error */
+export function checkSubject(subject: SpecSubject | LogsSubject): void {
+  if (subject.kind === 'spec') modelOf(specTexts(subject));
+  else protocolOfLogs(subject.files);
+}
+
+/** The name under which the start page lists a subject. */
+export function subjectTitle(subject: SpecSubject | LogsSubject): string {
+  return subject.kind === 'spec'
+    ? `${basename(subject.module)} with ${basename(subject.config)}`
+    : `The logs ${subject.files.map(({ path }) => basename(path)).join(', ')}`;
 }

@@ -42,18 +42,18 @@ export function useFragment(hash: string, choices: string): void {
  * replaces the entry, so Back undoes the user's last choice or leaves the page.
  */
 export function useAddress(link: Link, go: Travel['go']): void {
-  const { subject, story, trail } = link;
+  const { subject, story, trail, group } = link;
   const choices = link.line === undefined ? `${keyOf(trail.path)} ${trail.marks.length}` : '';
   useFragment(formatLink(link), choices);
   useEffect(() => {
     const follow = (): void => {
       const to = parseLink(location.hash);
-      if (to?.subject === subject && to.story === story)
+      if (to?.subject === subject && to.story === story && to.group === group)
         go({ ...to.trail, at: to.line ?? to.trail.at });
     };
     addEventListener('popstate', follow);
     return () => removeEventListener('popstate', follow);
-  }, [subject, story, go]);
+  }, [subject, story, group, go]);
 }
 
 /** The fragment of a link for other people. Undefined for logs that they cannot fetch. */

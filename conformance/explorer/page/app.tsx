@@ -2,12 +2,13 @@
 
 import type { JSX } from 'preact';
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
-import { messageOf } from '../../support/index.ts';
+import { grouped, messageOf } from '../../support/index.ts';
 import { type Link, parseLink } from '../api/link.ts';
 import { parseStoryLink, type StoryLibrary, type StoryPlace } from '../api/story.ts';
 import { PLAYGROUND } from './drafts.ts';
 import { Explorer, type Opened } from './explorer.tsx';
 import { openFiles, openLink } from './open.ts';
+import { Icon } from './parts.tsx';
 import { reportsAnother } from './reported.ts';
 import { Frame, Start } from './start.tsx';
 import { Story } from './story.tsx';
@@ -16,7 +17,7 @@ import { Typed } from './typed.tsx';
 
 type Screen =
   | { readonly kind: 'start'; readonly problem: string | undefined }
-  | { readonly kind: 'opening'; readonly lines?: number }
+  | { readonly kind: 'opening' }
   | { readonly kind: 'story'; readonly place: StoryPlace }
   /** Where one types a specification. */
   | { readonly kind: 'typing' }
@@ -27,13 +28,17 @@ type Screen =
 function useDrop(onFiles: (files: readonly File[]) => void): boolean {
   const [over, setOver] = useState(false);
   useEffect(() => {
+    // Text that is dragged, as within the editor, is left to the browser.
+    const hasFiles = ({ dataTransfer }: DragEvent): boolean =>
+      dataTransfer?.types.includes('Files') === true;
     const drag = (event: DragEvent): void => {
+      if (!hasFiles(event)) return;
       event.preventDefault();
       setOver(event.type === 'dragover');
     };
     const drop = (event: DragEvent): void => {
       drag(event);
-      onFiles([...(event.dataTransfer?.files ?? [])]);
+      if (hasFiles(event)) onFiles([...(event.dataTransfer?.files ?? [])]);
     };
     const listening = new AbortController();
     const { signal } = listening;
@@ -48,13 +53,36 @@ function useDrop(onFiles: (files: readonly File[]) => void): boolean {
 /**
  * Whether a link names another state of the open subject, to which the explorer moves by itself.
  */
-function isWithin(link: Link, { subject, story, isCure, reported }: Opened): boolean {
+function isWithin(link: Link, { subject, story, isCure, reported, logs }: Opened): boolean {
   const [id, part] = link.story?.split('/') ?? [];
   return (
     link.subject === subject &&
+    link.group === logs?.group &&
     id === story?.id &&
     (part === 'cure') === isCure &&
     !reportsAnother(link, reported)
+  );
+}
+
+/** The progress or the failure of opening files. The screen stays as it is until they are open. */
+type Reading = { readonly lines: number } | { readonly problem: string };
+
+function ReadingNotice({
+  reading,
+  onClose,
+}: {
+  readonly reading: Reading;
+  onClose(): void;
+}): JSX.Element {
+  if ('lines' in reading)
+    return <p class="notice reading">Checked {grouped(reading.lines)} lines…</p>;
+  return (
+    <div class="notice bad reading">
+      <pre role="alert">{reading.problem}</pre>
+      <button type="button" aria-label="Close this message" onClick={onClose}>
+        <Icon name="close" />
+      </button>
+    </div>
   );
 }
 
@@ -72,6 +100,9 @@ export function App({
   );
   const latest = useRef(first);
   const visit = useRef(0);
+  const [reading, setReading] = useState<Reading | undefined>();
+  /** Counts drops and navigations, each of which supersedes the files that are being read. */
+  const request = useRef(0);
   const show = useCallback(async (open: () => Promise<Opened | undefined>): Promise<void> => {
     const mine = ++visit.current;
     try {
@@ -84,17 +115,15 @@ export function App({
           : { kind: 'open', opened, visit: mine },
       );
     } catch (error) {
-      if (mine !== visit.current) return;
-      const opened = latest.current;
-      if (opened === undefined) setScreen({ kind: 'start', problem: messageOf(error) });
-      else
-        setScreen({ kind: 'open', opened: { ...opened, notice: messageOf(error) }, visit: mine });
+      if (mine === visit.current) setScreen({ kind: 'start', problem: messageOf(error) });
     }
   }, []);
   useEffect(() => {
     const follow = (): void => {
       const link = parseLink(location.hash);
       const known = latest.current;
+      request.current += 1;
+      setReading(undefined);
       if (link !== undefined && known !== undefined && isWithin(link, known)) return;
       latest.current = undefined;
       const place = parseStoryLink(location.hash, library.stories);
@@ -109,18 +138,31 @@ export function App({
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, [library, show]);
-  const onFiles = useCallback(
-    (files: readonly File[]) =>
-      void show(() =>
-        openFiles(library, files, latest.current, (lines) => setScreen({ kind: 'opening', lines })),
-      ),
-    [library, show],
+  const enter = useCallback(
+    (opened: Opened): void => {
+      // A new history entry, so that Back returns to the playground or to the earlier path.
+      history.pushState(null, '', location.href);
+      void show(async () => opened);
+    },
+    [show],
   );
-  const onTyped = (opened: Opened): void => {
-    // A new history entry, so that Back returns to the playground.
-    history.pushState(null, '', location.hash);
-    void show(async () => opened);
-  };
+  const onFiles = useCallback(
+    (files: readonly File[]): void => {
+      const mine = ++request.current;
+      const tell = (news: Reading | undefined): void => {
+        if (mine === request.current) setReading(news);
+      };
+      tell(undefined);
+      openFiles(library, files, latest.current, (lines) => tell({ lines })).then(
+        (opened) => {
+          tell(undefined);
+          if (mine === request.current) enter(opened);
+        },
+        (error: unknown) => tell({ problem: messageOf(error) }),
+      );
+    },
+    [library, enter],
+  );
   const over = useDrop(onFiles);
   const story = library.stories.find(({ id }) => screen.kind === 'story' && id === screen.place.id);
   return (
@@ -135,17 +177,16 @@ export function App({
       )}
       {screen.kind === 'typing' && (
         <Frame>
-          <Typed library={library} onOpen={onTyped} />
+          <Typed library={library} onOpen={enter} />
         </Frame>
       )}
-      {screen.kind === 'opening' && (
-        <p class="opening">
-          {screen.lines === undefined
-            ? 'Reading the specification…'
-            : `Checked ${screen.lines.toLocaleString('en')} lines…`}
-        </p>
+      {screen.kind === 'opening' && <p class="opening">Reading the specification…</p>}
+      {screen.kind === 'open' && (
+        <Explorer key={screen.visit} opened={screen.opened} onFiles={onFiles} />
       )}
-      {screen.kind === 'open' && <Explorer key={screen.visit} opened={screen.opened} />}
+      {reading !== undefined && (
+        <ReadingNotice reading={reading} onClose={() => setReading(undefined)} />
+      )}
       {over && (
         <div class="drop">
           Drop a specification (.tla, .cfg), a trace, or the logs of a cluster (.ndjson)

@@ -4,6 +4,7 @@ import {
   allDrafts,
   type Draft,
   deleteDraft,
+  isSame,
   PLAYGROUND,
   readDraft,
   saveDraft,
@@ -58,9 +59,10 @@ function entryOf({ typed: { module, config }, draft, origin }: Edited): object {
 async function restore(): Promise<Edited> {
   if (location.hash.startsWith(`${HASH}/`)) {
     const typed = await typedInLink(location.hash.slice(HASH.length + 1));
-    return typed === undefined
-      ? { ...latestDraft(), isLinkBroken: true }
-      : { typed, draft: undefined, origin: 'link' };
+    if (typed === undefined) return { ...latestDraft(), isLinkBroken: true };
+    // The way back from a counterexample is a link, and must not multiply the user's draft.
+    const draft = allDrafts().find((one) => isSame(one, typed));
+    return { typed, draft, origin: draft === undefined ? 'link' : 'draft' };
   }
   const entry: { readonly id?: string; readonly origin?: Edited['origin'] } | null = history.state;
   const typed = typedIn(entry);

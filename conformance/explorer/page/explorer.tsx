@@ -4,13 +4,24 @@ import { useCallback, useMemo, useState } from 'preact/hooks';
 import { positionsIn } from '../api/board.ts';
 import type { BugPage } from '../api/bug-page.ts';
 import type { Link } from '../api/link.ts';
-import { pathTo } from '../api/path.ts';
-import type { About, Library, Path, Rule, Session, Step, Tour, View } from '../api/types.ts';
+import { keyOf, pathTo } from '../api/path.ts';
+import type {
+  About,
+  Library,
+  LogsSubject,
+  Path,
+  Rule,
+  Session,
+  Step,
+  Tour,
+  View,
+} from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';
 import { BugBanner } from './bug.tsx';
 import { Headline } from './failure.tsx';
 import { Initials } from './initials.tsx';
 import { type Command, Help, useKeys } from './keys.tsx';
+import { fingerprintOf } from './open.ts';
 import { Player, type Playing, usePlaying } from './player.tsx';
 import { Properties } from './properties.tsx';
 import { type Reported, withReported } from './reported.ts';
@@ -38,7 +49,11 @@ export interface Opened extends Beginning {
   readonly isCure: boolean;
   /** Something to say about how it was opened. */
   readonly notice: string | undefined;
-  /** The step that the link points at. */
+  /** Whether the notice says that something failed. */
+  readonly isRefused?: boolean;
+  /** The logs with their contents, from which another group can be opened. */
+  readonly logs?: LogsSubject;
+  /** The step that the link points at, or that a trace cannot take. */
   readonly reported?: Reported | undefined;
   /** Set on the page of a reported bug. */
   readonly bug?: BugPage;
@@ -134,6 +149,12 @@ function useControl(session: Session, travel: Travel, playing: Playing, { share 
     setChoice({ view, step: Math.min(Math.max(step, 0), view.steps.length - 1) });
   const walk = async (): Promise<void> => {
     const path = await session.walk(pathTo(trail.path, trail.at), seed, WALK);
+    if (path.steps.length === trail.at)
+      return travel.say(
+        view.steps.some(({ leavesBounds }) => leavesBounds)
+          ? 'A walk stays within the bounds of the model, and every step from here leaves them.'
+          : 'No step can be taken from here.',
+      );
     travel.go({ ...trail, path, at: path.steps.length });
     setSeed(seed + 1);
   };
@@ -182,7 +203,9 @@ function Panels({
 }: PanelsProps): JSX.Element {
   const { about } = session;
   const { trail, view, views } = travel;
-  const [explained, explain] = useExplained(about, travel, isCure ? rule : reported?.call);
+  const rejected = about.recording && view.steps.find(({ side }) => side !== 'both');
+  const pointed = isCure ? rule : (reported?.call ?? rejected);
+  const [explained, explain] = useExplained(about, travel, pointed);
   const { scene } = view;
   const servers = useMemo(() => scene?.servers.map((s) => s.name) ?? [], [scene]);
   const begin = (initial: number): void => travel.go({ ...START, path: { initial, steps: [] } });
@@ -222,6 +245,7 @@ interface OverlaysProps extends Pick<PanelsProps, 'session' | 'travel'> {
 }
 
 function Overlays({ session, travel: { trail, go }, control }: OverlaysProps): JSX.Element | null {
+  const [expression, setExpression] = useState<string | undefined>();
   const close = (): void => control.setOverlay(undefined);
   const show = (path: Path): void => {
     close();
@@ -230,16 +254,28 @@ function Overlays({ session, travel: { trail, go }, control }: OverlaysProps): J
   if (control.overlay === 'help') return <Help onClose={close} />;
   if (control.overlay === undefined) return null;
   return (
-    <Search session={session} from={pathTo(trail.path, trail.at)} onFound={show} onClose={close} />
+    <Search
+      session={session}
+      from={pathTo(trail.path, trail.at)}
+      expression={expression}
+      onExpression={setExpression}
+      onFound={show}
+      onClose={close}
+    />
   );
 }
 
-export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
+interface Props {
+  readonly opened: Opened;
+  onFiles(files: readonly File[]): void;
+}
+
+export function Explorer({ opened, onFiles }: Props): JSX.Element {
   const { library, session, story, isCure, notice, bug } = opened;
   const { about } = session;
   const travel = useTravel(session, opened);
   const { trail, views } = travel;
-  const reported = opened.reported?.state === travel.view.fingerprint ? opened.reported : undefined;
+  const reported = opened.reported?.path === keyOf(travel.view.path) ? opened.reported : undefined;
   const view = useMemo(() => withReported(travel.view, reported), [travel.view, reported]);
   const told = story === undefined ? undefined : `${story.id}${isCure ? '/cure' : ''}`;
   const line = about.recording === undefined ? undefined : trail.at;
@@ -247,7 +283,8 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
     subject: opened.subject,
     trail,
     line,
-    state: view.fingerprint,
+    group: opened.logs?.group,
+    state: about.recording === undefined ? view.fingerprint : fingerprintOf(about.recording),
     story: told,
     difference: reported?.ofLink,
   };
@@ -255,16 +292,17 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   const share = useShare(() => sharedFragment(link, about.subject));
   const chapter = isCure ? story?.cure : story;
   const isTold = chapter === undefined ? bug !== undefined : isOnTour(chapter, trail);
-  const findRun = (): Promise<void> =>
-    usualRun(session, trail.path).then(
-      (path) => travel.extend(path),
-      (error: unknown) => travel.say(String(error)),
-    );
+  const findRun = (): Promise<boolean> =>
+    usualRun(session, trail.path).then(travel.extend, (error: unknown) => {
+      travel.say(String(error));
+      return false;
+    });
   const playing = usePlaying(travel, isTold ? chapter : undefined, findRun);
   const control = useControl(session, travel, playing, share);
   useKeys(control.run);
   const [all, setAll] = useState(false);
   const problem = travel.problem ?? notice;
+  const isBad = travel.problem === undefined && opened.isRefused === true;
   // The rule is marked at the end, and where the code breaks it.
   const isDecisive =
     trail.at === trail.path.steps.length || view.failure?.property === story?.cure.rule.action;
@@ -283,10 +321,11 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
         share={share}
         onSeed={control.setSeed}
         onCommand={control.run}
+        onFiles={onFiles}
       />
       <main>
         {problem !== undefined && (
-          <p class="notice problem" role="alert">
+          <p class={isBad ? 'notice bad problem' : 'notice problem'} role="alert">
             {problem}
           </p>
         )}
@@ -310,12 +349,6 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
             onMark={about.recording === undefined ? travel.mark : undefined}
           />
         )}
-        <Player
-          travel={travel}
-          recording={about.recording}
-          playing={playing}
-          onCommand={control.run}
-        />
         {story === undefined && <Why view={view} onSeek={travel.seek} />}
         <Panels
           session={session}
@@ -328,6 +361,12 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
           reported={reported}
         />
       </main>
+      <Player
+        travel={travel}
+        recording={about.recording}
+        playing={playing}
+        onCommand={control.run}
+      />
       <Overlays session={session} travel={travel} control={control} />
     </div>
   );

@@ -1,5 +1,6 @@
 /** Finds the URL at which other people can open this page, and the command that serves it. */
 import { isLoopback } from '../../support/index.ts';
+import type { Served } from '../api/served.ts';
 
 /** Whether the page is served by the user's own machine. */
 export const isLocal = (): boolean => isLoopback(location.hostname);
@@ -23,7 +24,12 @@ export async function localCommand(): Promise<string> {
   return (await settings().catch(() => undefined))?.command ?? 'lockstep';
 }
 
+/** The user's specification or logs, if `lockstep explore` has put them beside the page. */
+export async function servedSubject(): Promise<Served['opened']> {
+  return (await settings().catch(() => undefined))?.opened;
+}
+
 /** `lockstep explore` serves this file, because the user's project may have its own settings. */
-async function settings(): Promise<{ readonly url?: string; readonly command?: string }> {
+async function settings(): Promise<Served> {
   return (await fetch('hosted.json', { cache: 'no-store' })).json();
 }

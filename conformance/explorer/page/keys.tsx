@@ -48,7 +48,7 @@ function needsKey(element: HTMLElement, key: string, wasClicked: boolean): boole
   if (element.matches('[type=number]')) return EDITS_A_NUMBER.includes(key);
   if (element.matches('[type=range]')) return false;
   if (element.matches('select')) return key === 'Enter' || !wasClicked;
-  if (element.matches('button, summary, a, [type=checkbox], [type=radio]'))
+  if (element.matches('button, summary, a, [type=checkbox], [type=radio], [type=file]'))
     return key === 'Enter' || (key === ' ' && !wasClicked);
   return element.matches('input');
 }
@@ -97,8 +97,8 @@ export function Help({ onClose }: { onClose(): void }): JSX.Element {
         ))}
       </dl>
       <p>
-        To follow a trace or a cluster's logs, drop the files on the page. It reads ITF, TLC's
-        output and NDJSON logs.
+        To follow a trace or a cluster's logs, drop the files on the page, or open them from the
+        toolbar. The page reads ITF, TLC's output and NDJSON logs.
       </p>
     </Dialog>
   );

@@ -1,6 +1,6 @@
 /** Opens the subject that a URL, the playground or dropped files name. */
 
-import { decodeText } from '../../support/index.ts';
+import { counted, decodeText } from '../../support/index.ts';
 import type { BugPage } from '../api/bug-page.ts';
 import { formatSubject, type Link, parseLink, parseSubject, type Trail } from '../api/link.ts';
 import { pathTo } from '../api/path.ts';
@@ -8,16 +8,16 @@ import type {
   Chapter,
   Counterexample,
   Library,
+  LogsSubject,
   Path,
   Recording,
   Session,
   SpecSubject,
-  Subject,
   TextFile,
 } from '../api/types.ts';
 import type { Opened } from './explorer.tsx';
 import { localCommand } from './hosted.ts';
-import { reportedBy } from './reported.ts';
+import { reportedAt, reportedBy } from './reported.ts';
 import { firstCaptioned } from './tour.tsx';
 import { START } from './trail.ts';
 import { usualFirst } from './usual.ts';
@@ -44,16 +44,16 @@ export async function openLink(
   const chapter = isCure ? story.cure : story;
   const subject =
     chapter === undefined ? withModel(library, link.subject) : await formatSubject(chapter.subject);
-  const session =
-    known?.subject === subject
-      ? known.session
-      : await library.open(chapter?.subject ?? (await parseSubject(subject, fetchSubject)));
-  const { recording } = session.about;
-  const isNamed = link.state !== undefined || link.trail.path.steps.length > 0;
-  if (recording !== undefined) {
-    const at = Math.min(link.line ?? (isNamed ? link.trail.at : recording.at), recording.steps);
-    return recorded(library, session, subject, { ...recording, at });
-  }
+  const same = known?.subject === subject ? known : undefined;
+  // A link does not contain logs that the user dropped, but the page may still have them.
+  const wanted =
+    same?.logs ??
+    same?.session.about.subject ??
+    chapter?.subject ??
+    (await parseSubject(subject, fetchSubject));
+  if (wanted.kind === 'logs')
+    return openLogs(library, { ...wanted, group: link.group }, subject, link);
+  const session = same?.session ?? (await library.open(wanted));
   const trail =
     chapter !== undefined && link.story === undefined ? beginning(chapter, part) : link.trail;
   const opened = { library, session, subject, story, isCure };
@@ -64,6 +64,7 @@ export async function openLink(
     return {
       ...opened,
       ...(await atStart(session)),
+      isRefused: true,
       notice: `This link leads nowhere any more, so this is the initial state. ${view.message}`,
     };
   const changed = link.state !== undefined && link.state !== view.fingerprint;
@@ -99,6 +100,8 @@ export async function openBug(library: Library, bug: BugPage, hash: string): Pro
 
 async function fetchSubject(name: string): Promise<unknown> {
   const answer = await fetch(name, { cache: 'no-store' });
+  // `lockstep explore` reads the user's files again for each request, which can fail.
+  if (answer.status === 500) throw new Error(await answer.text());
   if (!answer.ok)
     throw new Error(
       `This link needs the file ${name}, which "${await localCommand()} explore SPEC.tla" serves while it runs.`,
@@ -128,54 +131,79 @@ async function atStart(session: Session): Promise<Pick<Opened, 'trail' | 'view'>
   return { trail: START, view: await session.view(START.path) };
 }
 
-/**
- * Opens what someone dropped on the page.
- * @param progress is told of the lines that are explained, where these are logs
- */
-async function openSubject(
-  library: Library,
-  subject: Subject,
-  progress?: (lines: number) => void,
-): Promise<Opened> {
-  const session = await library.open(subject, progress);
-  const name = await formatSubject(subject);
-  const { recording } = session.about;
-  if (recording !== undefined) return recorded(library, session, name, recording);
+/** Opens a specification that the user dropped or typed. */
+async function openSubject(library: Library, subject: SpecSubject): Promise<Opened> {
+  const session = await library.open(subject);
   return {
-    library,
-    session,
-    subject: name,
-    story: undefined,
-    isCure: false,
-    notice: undefined,
+    ...plainly(library, session, await formatSubject(subject)),
     ...(await atStart(session)),
   };
 }
 
-/** Opens a recording at its most interesting state. */
-async function recorded(
+/** A subject without a story, a report or a bug's banner. */
+function plainly(
   library: Library,
   session: Session,
   subject: string,
-  { steps, at, summary }: Recording,
-): Promise<Opened> {
-  const path = { initial: 0, steps: Array.from({ length: steps }, () => 0) };
-  const opened = { library, session, subject, story: undefined, isCure: false, notice: summary };
-  return { ...opened, trail: { ...START, path, at }, view: await session.view(pathTo(path, at)) };
+): Omit<Opened, 'trail' | 'view'> {
+  return { library, session, subject, story: undefined, isCure: false, notice: undefined };
 }
 
-/** The same subject, on the path that a recorded behaviour takes. */
-async function openTrace(opened: Opened, file: TextFile): Promise<Opened> {
-  const path = await opened.session.load(file);
-  const trail: Trail = { ...START, path };
-  const notice = `${file.path}: ${path.steps.length} steps. Go forward to follow them.`;
+/** It changes if the logs change in length or in their verdict. */
+export const fingerprintOf = ({ steps, at }: Recording): string => `${steps}.${at}`;
+
+/**
+ * Opens logs at the line that a link names, unless they have changed since. Otherwise they open at
+ * the rejected line, or at their start.
+ * @param progress receives the number of lines that are explained so far
+ */
+async function openLogs(
+  library: Library,
+  logs: LogsSubject,
+  subject: string,
+  link: Link | undefined,
+  progress?: (lines: number) => void,
+): Promise<Opened> {
+  const session = await library.open(logs, progress);
+  const { recording } = session.about;
+  if (recording === undefined) throw new Error('internal: logs have no recording');
+  const { steps, summary } = recording;
+  const hasChanged =
+    link?.line !== undefined && link.state !== undefined && link.state !== fingerprintOf(recording);
+  const hasPath = link !== undefined && (link.state !== undefined || link.trail.at > 0);
+  const named = hasChanged ? undefined : (link?.line ?? (hasPath ? link.trail.at : undefined));
+  const at = Math.min(named ?? recording.at, steps);
+  const path = { initial: 0, steps: Array.from({ length: steps }, () => 0) };
+  return {
+    ...plainly(library, session, subject),
+    logs,
+    notice: summary,
+    isRefused: recording.isRejected,
+    trail: { ...START, path, at },
+    view: await session.view(pathTo(path, at)),
+  };
+}
+
+/** The same subject on a trace's path: at its start, or before the step that the model refuses. */
+async function openTrace({ library, session, subject }: Opened, file: TextFile): Promise<Opened> {
+  const { path, refused } = await session.load(file);
+  const opened = plainly(library, session, subject);
+  const steps = counted(path.steps.length, 'step');
+  if (refused === undefined)
+    return {
+      ...opened,
+      trail: { ...START, path },
+      view: await session.view(pathTo(path, 0)),
+      notice: `${file.path}: ${steps}. Go forward to follow them.`,
+    };
+  const view = await session.view(path);
   return {
     ...opened,
-    story: undefined,
-    isCure: false,
-    trail,
-    view: await opened.session.view(pathTo(path, 0)),
-    notice,
+    trail: { ...START, path, at: path.steps.length },
+    view,
+    notice: `${refused.message}. The path shows the ${steps} before that.`,
+    isRefused: true,
+    reported: { ...reportedAt(session.about, view, refused.difference), cause: refused.cause },
   };
 }
 
@@ -188,8 +216,11 @@ export async function openTyped(
   const plain = await openSubject(library, subject);
   if (counterexample === undefined) return plain;
   const { itf, cycle } = counterexample;
-  const load = (text: string): Promise<Path> =>
-    plain.session.load({ path: 'The counterexample', text });
+  const load = async (text: string): Promise<Path> => {
+    const { path, refused } = await plain.session.load({ path: 'The counterexample', text });
+    if (refused !== undefined) throw new Error(refused.message);
+    return path;
+  };
   // With a VIEW, the cycle may return to a state that only has the same view.
   const closed = cycle && (await load(cycle.itf).catch(() => undefined));
   const path = closed ?? (await load(itf));
@@ -221,7 +252,10 @@ export async function openFiles(
   progress: (lines: number) => void,
 ): Promise<Opened> {
   const dropped = sortFiles(await readFiles(files));
-  if ('kind' in dropped) return openSubject(library, dropped, progress);
+  if ('kind' in dropped)
+    return dropped.kind === 'spec'
+      ? openSubject(library, dropped)
+      : openLogs(library, dropped, await formatSubject(dropped), undefined, progress);
   if (latest === undefined)
     throw new Error(
       `${dropped.path} looks like a recorded behaviour. Open its model first, and drop it there.`,
@@ -275,7 +309,7 @@ function usualConfig({ path, text }: TextFile): TextFile {
  * Returns a specification or a cluster's logs as a subject, and a trace as its file.
  * @throws Error for other files
  */
-function sortFiles(files: readonly TextFile[]): Subject | TextFile {
+function sortFiles(files: readonly TextFile[]): SpecSubject | LogsSubject | TextFile {
   const modules = files.filter(({ path }) => path.endsWith('.tla'));
   const configs = files.filter(({ path }) => path.endsWith('.cfg'));
   const [trace] = files;

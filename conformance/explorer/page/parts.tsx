@@ -14,6 +14,8 @@ const PATHS = {
   pause: 'M5.5 3v10M10.5 3v10',
   walk: 'M2 5h3l6 6h3M2 11h3l1.5-1.5M9.5 6.5 11 5h3M12 3l2 2-2 2M12 9l2 2-2 2',
   search: 'M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9M10.5 10.5 14 14',
+  open: 'M2 4v9h12V5.5H8L6.5 3H2Z',
+  edit: 'm3 13 .7-3L11 2.7 13.3 5 6 12.3Z',
   share:
     'M6 9.5a3 3 0 0 0 4.2 0l2.4-2.4a3 3 0 0 0-4.2-4.2L7.6 3.7M10 6.5a3 3 0 0 0-4.2 0L3.4 8.9a3 3 0 0 0 4.2 4.2l.8-.8',
   theme: 'M8 2a6 6 0 1 0 0 12ZM8 2a6 6 0 0 1 0 12',
@@ -30,6 +32,37 @@ export function Icon({ name }: { readonly name: keyof typeof PATHS }): JSX.Eleme
     <svg class="icon" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
       <path d={PATHS[name]} />
     </svg>
+  );
+}
+
+/** A button that asks for files, for those who cannot drop them. */
+export function FileButton({
+  children,
+  onFiles,
+}: {
+  readonly children: ComponentChildren;
+  onFiles(files: readonly File[]): void;
+}): JSX.Element {
+  const id = useId();
+  const choose = (input: HTMLInputElement): void => {
+    const files = [...(input.files ?? [])];
+    // Otherwise the browser ignores the same file after it was corrected.
+    input.value = '';
+    if (files.length > 0) onFiles(files);
+  };
+  return (
+    <>
+      <label class="button" for={id}>
+        {children}
+      </label>
+      <input
+        id={id}
+        class="for-readers"
+        type="file"
+        multiple
+        onChange={(event) => choose(event.currentTarget)}
+      />
+    </>
   );
 }
 

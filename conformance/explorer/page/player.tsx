@@ -5,7 +5,7 @@ import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { isLeader } from '../api/board.ts';
 import { violatedIn } from '../api/path.ts';
-import type { Chapter, Recording, Step, View } from '../api/types.ts';
+import type { Chapter, Milestone, Recording, Step, View } from '../api/types.ts';
 import { termClass } from './board.tsx';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
@@ -28,14 +28,14 @@ export interface Playing {
 }
 
 /**
- * Plays the path. At the end of the path, it starts again.
- * @param findRun fills an empty path
+ * Plays the path. At its end, Play continues a path that the user is making, and repeats any other.
+ * @param findRun continues the path, and returns whether it could
  * @param chapter the story's chapter, if the user is following one
  */
 export function usePlaying(
-  { trail, seek }: Pick<Travel, 'trail' | 'seek'>,
+  { trail, view, isOpenEnded, seek }: Pick<Travel, 'trail' | 'view' | 'isOpenEnded' | 'seek'>,
   chapter: Chapter | undefined,
-  findRun: () => Promise<void>,
+  findRun: () => Promise<boolean>,
 ): Playing {
   const [playing, setPlaying] = useState(false);
   const [level, setLevel] = useState(0);
@@ -54,7 +54,8 @@ export function usePlaying(
     return () => clearTimeout(timer);
   }, [playing, isAtEnd, delay, trail, seek]);
   const toggle = (): void => {
-    if (trail.path.steps.length === 0 && !playing) void findRun();
+    const continues = isAtEnd && isOpenEnded && view.steps.length > 0;
+    if (continues && !playing) void findRun().then((hasGrown) => hasGrown || setPlaying(false));
     else if (isAtEnd && first >= trail.at) return;
     else if (!playing && isAtEnd) seek(first);
     setPlaying(!playing);
@@ -67,7 +68,7 @@ export function usePlaying(
   };
 }
 
-type Sign = 'wrong' | 'violated' | 'crash' | 'leader' | 'commit';
+type Sign = 'wrong' | 'violated' | Milestone['sign'];
 
 const SIGNS: Readonly<Record<Sign, string>> = {
   wrong: '⚠',
@@ -84,8 +85,6 @@ interface Event {
 
 interface Mark extends Event {
   readonly at: number;
-  /** The steps that the mark covers, in words. */
-  readonly steps: string;
 }
 
 const WRONG: Event = { sign: 'wrong', text: 'the first wrong step' };
@@ -96,13 +95,12 @@ const isRestart = (action: string): boolean => /restart|crash|powerLoss/i.test(a
 function eventBetween(
   before: View | undefined,
   view: View | undefined,
-  actions: readonly string[],
+  action: string,
 ): Event | undefined {
   const was = new Map(before?.scene?.servers.map((server) => [server.name, server]));
   const violated = violatedIn(view).filter((name) => !violatedIn(before).includes(name));
   if (violated.length > 0) return { sign: 'violated', text: `violates ${violated.join(', ')}` };
-  const restart = actions.find(isRestart);
-  if (restart !== undefined) return { sign: 'crash', text: restart };
+  if (isRestart(action)) return { sign: 'crash', text: action };
   const servers = before === undefined ? [] : (view?.scene?.servers ?? []);
   const elected = servers.find(
     (server) => isLeader(server) && was.get(server.name)?.role !== server.role,
@@ -119,6 +117,24 @@ function eventBetween(
     : { sign: 'commit', text: `${commits.name} commits index ${commits.commitIndex}` };
 }
 
+/** The timeline has room for about this many marks. */
+const MAX_MARKS = 50;
+/** Nearly every part of a long log contains a commit, so these marks keep a wider distance. */
+const COMMIT_DISTANCE = 4;
+
+/** Chooses the marks of a recording that fit side by side: elections, restarts, and then commits. */
+function marksOf({ milestones, steps }: Recording): readonly Mark[] {
+  const room = steps / MAX_MARKS;
+  const marks: Mark[] = [];
+  for (const sign of ['leader', 'crash', 'commit'])
+    for (const one of milestones.filter((milestone) => milestone.sign === sign)) {
+      const isNear = (other: Mark): boolean =>
+        Math.abs(other.at - one.at) < room * (other.sign === 'commit' ? COMMIT_DISTANCE : 1);
+      if (!marks.some(isNear)) marks.push(one);
+    }
+  return marks.sort((a, b) => a.at - b.at);
+}
+
 const latestTerm = (view: View | undefined): number =>
   Math.max(0, ...(view?.scene?.servers.map((server) => server.term ?? 0) ?? []));
 
@@ -131,16 +147,16 @@ function Marks({
 }): JSX.Element {
   return (
     <ol class="marks">
-      {marks.map(({ at, steps, sign, text }) => (
+      {marks.map(({ at, sign, text }) => (
         <li
           key={at}
           data-sign={sign}
           style={{ left: `${(100 * at) / Math.max(1, last)}%` }}
-          title={`${steps}: ${text}`}
+          title={`step ${at}: ${text}`}
         >
           <span aria-hidden="true">{SIGNS[sign]}</span>
           <span class="for-readers">
-            {steps}: {text}
+            step {at}: {text}
           </span>
         </li>
       ))}
@@ -172,23 +188,19 @@ export function Player({
     () => samples.map((to, n) => ({ from: samples[n - 1] ?? -1, to })),
     [samples],
   );
+  const recorded = useMemo(() => recording && marksOf(recording), [recording]);
   const marks = useMemo(
     () =>
+      recorded ??
       spans.flatMap(({ from, to }) => {
-        const actions = recording?.actions.slice(Math.max(0, from), to) ?? [
-          stepAfter(from)?.action ?? '',
-        ];
         const isWrong =
           to < last && views[last]?.failure !== undefined && views[last].cause?.wrong?.step === to;
-        const event = isWrong ? WRONG : eventBetween(views[from], views[to], actions);
-        const isSampled = to - from > 1;
-        // Nearly every stretch of a long log contains a commit.
-        if (event === undefined || (isSampled && event.sign === 'commit')) return [];
-        return [
-          { ...event, at: to, steps: isSampled ? `steps ${from + 1} to ${to}` : `step ${to}` },
-        ];
+        const event = isWrong
+          ? WRONG
+          : eventBetween(views[from], views[to], stepAfter(from)?.action ?? '');
+        return event === undefined ? [] : [{ ...event, at: to }];
       }),
-    [spans, views, path, recording],
+    [spans, views, path, recorded],
   );
   const step = stepAfter(at - 1)?.inner ?? stepAfter(at - 1);
   const move = (

@@ -12,7 +12,7 @@ export async function prerender(library: Library, bug: BugPage): Promise<string>
   const opened = await openBug(library, bug, bug.link);
   // The menus do nothing until the script has started, and their other options would be a fifth of
   // the page.
-  return renderToString(<Explorer opened={opened} />).replace(
+  return renderToString(<Explorer opened={opened} onFiles={() => {}} />).replace(
     /(?<=<\/option>)<option(?![^>]* selected)[^>]*>[^<]*<\/option>/g,
     '',
   );

@@ -6,12 +6,12 @@
 import type { Cause } from '../api/cause.ts';
 import { actionOf, differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
 import type { Link } from '../api/link.ts';
-import { type Call, callOf, differingIn, labelOf } from '../api/path.ts';
+import { type Call, callOf, differingIn, keyOf, labelOf, pathTo } from '../api/path.ts';
 import type { About, View } from '../api/types.ts';
 
 export interface Reported {
-  /** The fingerprint of the state. */
-  readonly state: string;
+  /** The key of the path to the step. The cause is true only of this path. */
+  readonly path: string;
   readonly difference: StepDifference;
   /**
    * The same difference, unless the page found it by running the code. Only this one stays in the
@@ -40,7 +40,11 @@ function foundIn({ steps, failure }: View): StepDifference | undefined {
 export function reportedBy(link: Link, about: About, view: View): Reported | undefined {
   const isLinkedState = link.state === view.fingerprint && link.story === undefined;
   const difference = isLinkedState ? (link.difference ?? foundIn(view)) : undefined;
-  if (difference === undefined) return undefined;
+  return difference && { ...reportedAt(about, view, difference), ofLink: link.difference };
+}
+
+/** A difference in the next step of a view. */
+export function reportedAt(about: About, view: View, difference: StepDifference): Reported {
   const calls = about.actions.flatMap(({ name, parameters }) =>
     parameters.map((values) => ({ action: name, parameters: values })),
   );
@@ -50,14 +54,15 @@ export function reportedBy(link: Link, about: About, view: View): Reported | und
     calls.find(
       (one) => one.action === actionOf(difference) && difference.step.startsWith(labelOf(one)),
     );
-  return { state: view.fingerprint, difference, ofLink: link.difference, call };
+  return { path: keyOf(view.path), difference, ofLink: undefined, call };
 }
 
 /** Whether a link points at another step than the one that the page was opened with. */
-export function reportsAnother({ state, difference }: Link, known: Reported | undefined): boolean {
+export function reportsAnother({ trail, difference }: Link, known: Reported | undefined): boolean {
   return (
     difference !== undefined &&
-    (state !== known?.state || differenceQuery(difference) !== differenceQuery(known?.ofLink))
+    (keyOf(pathTo(trail.path, trail.at)) !== known?.path ||
+      differenceQuery(difference) !== differenceQuery(known?.ofLink))
   );
 }
 

@@ -2,14 +2,17 @@
 
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import { counted, messageOf } from '../../support/index.ts';
-import type { Path, Session } from '../api/types.ts';
+import { counted, listOf, messageOf } from '../../support/index.ts';
+import type { About, Path, SearchResult, Session } from '../api/types.ts';
 import { Dialog } from './parts.tsx';
 import { questionsFor } from './questions.ts';
 
 interface Props {
   readonly session: Session;
   readonly from: Path;
+  /** The user's latest expression, which outlives the dialog. */
+  readonly expression: string | undefined;
+  onExpression(expression: string): void;
   onFound(path: Path): void;
   onClose(): void;
 }
@@ -18,6 +21,19 @@ type Progress =
   | { readonly kind: 'idle' }
   | { readonly kind: 'running'; readonly states: number }
   | { readonly kind: 'over'; readonly message: string; readonly failed: boolean };
+
+function missText(
+  { states, complete, isBounded }: Extract<SearchResult, { readonly found: false }>,
+  { recording }: About,
+): string {
+  const seen = counted(states, 'state');
+  if (!complete) return `Not found in ${seen}, but the search was incomplete.`;
+  if (recording !== undefined)
+    return `No state matches. The search checked the ${seen} from here to the last step.`;
+  return isBounded
+    ? `No state matches within the bounds of this model. The search checked the ${seen} that can be reached from here without leaving them.`
+    : `No state matches. The search checked the ${seen} that can be reached from here.`;
+}
 
 /** Runs searches, one at a time. */
 function useSearch({ session, from, onFound }: Props): {
@@ -36,10 +52,7 @@ function useSearch({ session, from, onFound }: Props): {
         return running.current;
       });
       if (result.found) return onFound(result.path);
-      const message = result.complete
-        ? `No state matches. The search covered all ${counted(result.states, 'state')} that can be reached from here.`
-        : `Not found in ${counted(result.states, 'state')}, but the search was incomplete.`;
-      setProgress({ kind: 'over', message, failed: false });
+      setProgress({ kind: 'over', message: missText(result, session.about), failed: false });
     } catch (error) {
       setProgress({ kind: 'over', message: messageOf(error), failed: true });
     } finally {
@@ -64,12 +77,12 @@ function Outcome({ progress }: { readonly progress: Progress }): JSX.Element {
 }
 
 export function Search(props: Props): JSX.Element {
-  const { subject, properties } = props.session.about;
+  const { subject, properties, recording } = props.session.about;
   const questions = questionsFor(
-    subject.kind === 'model' ? subject.protocol : undefined,
+    subject.kind === 'model' ? subject.protocol : recording?.protocol,
     properties,
   );
-  const [expression, setExpression] = useState(questions[0]?.expression ?? '');
+  const { expression = questions[0]?.expression ?? '', onExpression: setExpression } = props;
   const { progress, search, stop } = useSearch(props);
   const close = (): void => {
     stop();
@@ -107,6 +120,12 @@ export function Search(props: Props): JSX.Element {
             onInput={(event) => setExpression(event.currentTarget.value)}
           />
         </label>
+        {recording !== undefined && recording.trimmed.length > 0 && (
+          <p class="quiet">
+            The states of a log contain only parts of {listOf(recording.trimmed)}, so an invariant
+            that reads them can be false in a correct run.
+          </p>
+        )}
         <div class="buttons">
           {progress.kind === 'running' ? (
             <button type="button" onClick={stop}>

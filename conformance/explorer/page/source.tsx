@@ -365,6 +365,11 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
             {explained?.taken === true ? 'as it was taken' : 'in this state'}
           </span>
         )}
+        {action !== undefined && guards.some(({ result }) => result === 'both') && (
+          <span class="quiet legend">
+            <Icon name="both" /> true for some choices, such as messages, and false for others
+          </span>
+        )}
       </h2>
       {problem !== undefined && <p class="notice">{problem}</p>}
       {action === undefined && (

@@ -1,12 +1,16 @@
 /** The start page, which lists the stories, the guided tours, the real bugs and the models. */
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useId, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { counted } from '../../support/index.ts';
 import { pageFileOf } from '../api/bug-page.ts';
 import { joinNames } from '../api/link.ts';
+import type { Served } from '../api/served.ts';
 import type { StoryLibrary } from '../api/story.ts';
 import type { Library } from '../api/types.ts';
 import { Token, termClass } from './board.tsx';
+import { allDrafts, moduleName, PLAYGROUND } from './drafts.ts';
+import { servedSubject } from './hosted.ts';
+import { FileButton } from './parts.tsx';
 import { Running } from './running.tsx';
 import { ThemeButton } from './toolbar.tsx';
 import { usualFirst } from './usual.ts';
@@ -132,10 +136,34 @@ function BugCatalogue({ library }: Pick<Props, 'library'>): JSX.Element {
   );
 }
 
+/** Links to the subject that `lockstep explore` was given, and to the playground's latest draft. */
+function OwnWork(): JSX.Element | null {
+  const [served, setServed] = useState<Served['opened']>();
+  const [[draft]] = useState(allDrafts);
+  useEffect(() => void servedSubject().then(setServed), []);
+  if (served === undefined && draft === undefined) return null;
+  return (
+    <section aria-labelledby="work-title">
+      <h2 id="work-title">Your models</h2>
+      <ul class="work">
+        {served !== undefined && (
+          <li>
+            <a href={served.link}>{served.title}</a>
+          </li>
+        )}
+        {draft !== undefined && (
+          <li>
+            <a href={link(PLAYGROUND)}>{moduleName(draft)}, your latest draft</a>
+          </li>
+        )}
+      </ul>
+    </section>
+  );
+}
+
 function OwnFiles({ problem, onFiles }: Pick<Props, 'problem' | 'onFiles'>): JSX.Element {
-  const id = useId();
   const section = useRef<HTMLElement>(null);
-  // Files may be dropped anywhere, and the page is long.
+  // The page is long, so the message about a link would otherwise be out of sight.
   useEffect(() => {
     if (problem !== undefined) section.current?.scrollIntoView({ block: 'center' });
   }, [problem]);
@@ -148,23 +176,13 @@ function OwnFiles({ problem, onFiles }: Pick<Props, 'problem' | 'onFiles'>): JSX
         </pre>
       )}
       <p>
-        <a href={link('check')}>Type one here</a>, and this page checks whether it holds.
+        <a href={link(PLAYGROUND)}>Type one here</a>, and this page checks whether it holds.
       </p>
       <p>
         Drop a specification (its .tla and .cfg files) or the .ndjson logs of a cluster anywhere on
         this page. They stay in this browser, but a link that you share contains the specification.
       </p>
-      <label class="button" for={id}>
-        Choose files
-      </label>
-      <input
-        id={id}
-        class="for-readers"
-        type="file"
-        multiple
-        accept=".tla,.cfg,.ndjson"
-        onChange={(event) => onFiles([...(event.currentTarget.files ?? [])])}
-      />
+      <FileButton onFiles={onFiles}>Choose files</FileButton>
     </section>
   );
 }
@@ -190,6 +208,7 @@ export function Frame({ children }: { readonly children: ComponentChildren }): J
 export function Start({ library, problem, onFiles }: Props): JSX.Element {
   return (
     <Frame>
+      <OwnWork />
       <section class="hero" aria-labelledby="lead">
         <h2 id="lead">Watch consensus work, and see how it fails</h2>
         <p>

@@ -35,6 +35,40 @@ function distinction(step: Step, steps: readonly Step[], scene: Scene | undefine
   return own.map(([name, text]) => `${name} ${text}`).join(', ');
 }
 
+const labelIn = ({ inner, parameters }: Step): string =>
+  inner === undefined ? parameters.join(', ') : labelOf(inner);
+
+/**
+ * The small print of one action's steps, which makes each button unique: by its message, or else by
+ * its effect, or else by a number.
+ */
+function detailsOf(steps: readonly Step[], scene: Scene | undefined): readonly string[] {
+  const refine = (
+    details: readonly string[],
+    more: (step: Step, rank: number) => string | undefined,
+  ): readonly string[] => {
+    const buttons = steps.map((step, n) => `${labelIn(step)} ${step.side} ${details[n]}`);
+    const alike = groupBy([...buttons.keys()], (n) => buttons[n]);
+    return steps.map((step, n) => {
+      const same = alike.get(buttons[n]) ?? [n];
+      const added = same.length > 1 ? more(step, same.indexOf(n) + 1) : undefined;
+      return [details[n], added].filter(Boolean).join(', ');
+    });
+  };
+  const byMessage = steps.map((step) => distinction(step, steps, scene));
+  const byEffect = refine(byMessage, ({ effect }) => effect);
+  return refine(byEffect, (_, rank) => `choice ${rank}`);
+}
+
+/** Explains the marked steps, or says that the path is already outside the bounds. */
+function boundsText({ leftBoundsAt, steps }: View): string | undefined {
+  if (leftBoundsAt !== undefined)
+    return `${leftBoundsAt === 0 ? 'The initial state is outside' : `Step ${leftBoundsAt} left`} the bounds of this model, so a check takes no step from there. Walk and Search now ignore the bounds.`;
+  return steps.some(({ leavesBounds }) => leavesBounds)
+    ? 'A step with a dotted border leaves the bounds of this model.'
+    : undefined;
+}
+
 const SIDES = { both: '', spec: 'specification only', code: 'code only' } as const;
 
 interface StepProps {
@@ -52,7 +86,8 @@ function StepButton({ step, chosen, canBeTaken, isAgain, detail, onTake }: StepP
   useEffect(() => {
     if (chosen) button.current?.scrollIntoView({ block: 'nearest' });
   }, [chosen]);
-  const label = step.inner === undefined ? step.parameters.join(', ') : labelOf(step.inner);
+  const label = labelIn(step);
+  const outside = step.leavesBounds ? 'This step leaves the bounds of the model' : undefined;
   return (
     <li>
       <button
@@ -62,10 +97,11 @@ function StepButton({ step, chosen, canBeTaken, isAgain, detail, onTake }: StepP
         data-chosen={chosen}
         data-side={step.side}
         data-again={isAgain}
+        data-outside={step.leavesBounds}
         title={
           isAgain
             ? 'This message was already delivered or dropped, so this step delivers a duplicate'
-            : undefined
+            : outside
         }
         disabled={!canBeTaken}
         onClick={onTake}
@@ -102,10 +138,15 @@ export function Steps({
   const hasCode = about.subject.kind === 'model';
   const isRecorded = about.recording !== undefined;
   const divergent = view.steps.filter((step) => step.side !== 'both').length;
+  const bounds = boundsText(view);
+  const details = new Map(
+    [...groups].map(([action, steps]) => [action, detailsOf(steps, view.scene)]),
+  );
   return (
     <section class="panel steps" aria-labelledby="steps-title">
       <h2 id="steps-title">
         Next steps <span class="count">{view.steps.length}</span>
+        {view.leftBoundsAt !== undefined && <span class="outside">outside the bounds</span>}
       </h2>
       <Scroll label="Next steps">
         {divergent > 0 && (
@@ -116,11 +157,7 @@ export function Steps({
               : 'Specification and code differ here.'}
           </p>
         )}
-        {groups.size === 0 && (
-          <p class="quiet">
-            {about.recording?.end ?? 'No step is enabled within the bounds of this model.'}
-          </p>
-        )}
+        {groups.size === 0 && <p class="quiet">{about.recording?.end ?? 'No step is enabled.'}</p>}
         {[...groups].map(([action, steps]) => (
           <div class="group" key={action}>
             <button
@@ -132,13 +169,13 @@ export function Steps({
               {action}
             </button>
             <ul>
-              {steps.map((step) => (
+              {steps.map((step, n) => (
                 <StepButton
                   key={step.number}
                   step={step}
                   chosen={step.number === chosen}
                   canBeTaken={step.side !== 'spec' || !hasCode}
-                  detail={distinction(step, steps, view.scene)}
+                  detail={details.get(action)?.[n] ?? ''}
                   isAgain={step.message !== undefined && gone.has(step.message)}
                   onTake={() => onTake(step.number)}
                 />
@@ -146,6 +183,7 @@ export function Steps({
             </ul>
           </div>
         ))}
+        {bounds !== undefined && <p class="quiet bounds">{bounds}</p>}
         {disabled.length > 0 && !isRecorded && (
           <details class="disabled">
             <summary>

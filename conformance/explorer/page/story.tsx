@@ -164,7 +164,7 @@ export function Story({ library, story, opened }: Props): JSX.Element {
   const [label, act] = onward();
   const ready = runs instanceof Error ? undefined : runs;
   return (
-    <article class="story-page">
+    <article class="story-page" data-paired={story.protocols.length > 1}>
       <header>
         <div>
           <h2>{story.title}</h2>

@@ -2,9 +2,10 @@
 import type { JSX } from 'preact';
 import { useContext } from 'preact/hooks';
 import { joinNames } from '../api/link.ts';
-import type { About, Library } from '../api/types.ts';
+import type { About, Library, Recording, Subject } from '../api/types.ts';
+import { fragmentOf, type Typed } from './drafts.ts';
 import type { Command } from './keys.tsx';
-import { Icon } from './parts.tsx';
+import { FileButton, Icon } from './parts.tsx';
 import { type Share, ShareButton } from './share.tsx';
 import { ThemeContext } from './theme.ts';
 
@@ -15,18 +16,45 @@ interface Props {
   readonly share: Share;
   onSeed(seed: number): void;
   onCommand(command: Command): void;
+  onFiles(files: readonly File[]): void;
+}
+
+/** The pseudo-mutant that also removes a bug that the model itself plants. */
+const CORRECT = 'correct';
+
+/** The texts of a specification that the playground can edit, which has only one module. */
+function typedOf(subject: Subject): Typed | undefined {
+  if (subject.kind !== 'spec' || subject.files.length !== 2) return undefined;
+  const [module, config] = [subject.module, subject.config].map(
+    (name) => subject.files.find(({ path }) => path === name)?.text,
+  );
+  return module === undefined || config === undefined ? undefined : { module, config };
+}
+
+function Groups({ group, groups }: Recording): JSX.Element {
+  const open = (chosen: string): void =>
+    location.assign(`${location.hash.split('?')[0]}?group=${chosen}`);
+  return (
+    <select aria-label="Group" value={group} onChange={(event) => open(event.currentTarget.value)}>
+      {Array.from({ length: groups }, (_, n) => (
+        <option key={String(n)} value={n}>
+          group {n}
+        </option>
+      ))}
+    </select>
+  );
 }
 
 /** The title, and the menus that choose the protocol's model and mutant. */
-function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Element {
+function Title({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Element {
   const { subject, title } = about;
   const protocol =
     subject.kind === 'model'
       ? library.protocols.find((p) => p.name === subject.protocol)
       : undefined;
   if (subject.kind !== 'model' || protocol === undefined) return <h1>{title}</h1>;
-  // A model that shows a mistake of the specification can be had without it.
-  const mutant = subject.mutant === 'correct' ? undefined : subject.mutant;
+  const { mutant } = subject;
+  const shown = about.hasOwnBug === true ? '' : (mutant ?? CORRECT);
   const open = (model: string, id: string | undefined): void =>
     location.assign(`#${joinNames(protocol.name, model, id || undefined)}`);
   return (
@@ -47,8 +75,8 @@ function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Elem
         <select
           aria-label="Code"
           class="mutants"
-          data-mutant={mutant !== undefined}
-          value={mutant ?? ''}
+          data-mutant={shown !== CORRECT}
+          value={shown}
           onChange={({ currentTarget: { value } }) =>
             open(
               protocol.mutants.find((mutant) => mutant.id === value)?.model ?? subject.model,
@@ -56,7 +84,8 @@ function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Elem
             )
           }
         >
-          <option value="">the code as it is</option>
+          {shown === '' && <option value="">the bug that this model plants</option>}
+          <option value={CORRECT}>the code as it is</option>
           {protocol.mutants.map(({ id, title: name }) => (
             <option key={id} value={id}>
               {name}
@@ -68,33 +97,51 @@ function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Elem
   );
 }
 
-export function Toolbar({ library, about, seed, share, onSeed, onCommand }: Props): JSX.Element {
+export function Toolbar(props: Props): JSX.Element {
+  const { library, about, seed, share, onSeed, onCommand, onFiles } = props;
+  const { recording } = about;
+  const typed = typedOf(about.subject);
   return (
     <header class="toolbar">
       <a class="home" href="#/" title="Back to the start page">
         Lockstep
       </a>
       <div class="subject">
-        <Subject library={library} about={about} />
+        <Title library={library} about={about} />
+        {recording !== undefined && recording.groups > 1 && <Groups {...recording} />}
       </div>
-      {/* A recording has only one path. */}
-      {about.recording === undefined && (
-        <div class="tools">
-          <button type="button" title="Take ten random steps" onClick={() => onCommand('walk')}>
-            <Icon name="walk" /> Walk
+      <div class="tools">
+        {/* A recording has only one path. */}
+        {recording === undefined && (
+          <>
+            <button type="button" title="Take ten random steps" onClick={() => onCommand('walk')}>
+              <Icon name="walk" /> Walk
+            </button>
+            <label class="seed" title="The same seed gives the same random steps">
+              <span>seed</span>
+              <input
+                aria-label="seed"
+                type="number"
+                min="0"
+                value={seed}
+                onInput={(event) => onSeed(event.currentTarget.valueAsNumber || 0)}
+              />
+            </label>
+          </>
+        )}
+        <FileButton onFiles={onFiles}>
+          <Icon name="open" /> {recording === undefined ? 'Open a trace' : 'Open logs'}
+        </FileButton>
+        {typed !== undefined && (
+          <button
+            type="button"
+            title="Edit this specification in the playground"
+            onClick={() => void fragmentOf(typed).then((hash) => location.assign(hash))}
+          >
+            <Icon name="edit" /> Edit
           </button>
-          <label class="seed" title="The same seed gives the same random steps">
-            <span>seed</span>
-            <input
-              aria-label="seed"
-              type="number"
-              min="0"
-              value={seed}
-              onInput={(event) => onSeed(event.currentTarget.valueAsNumber || 0)}
-            />
-          </label>
-        </div>
-      )}
+        )}
+      </div>
       <div class="tools end">
         <button type="button" title="Search for a state" onClick={() => onCommand('search')}>
           <Icon name="search" /> <span class="word">Search</span>

@@ -82,8 +82,10 @@ export interface Travel extends Omit<Views, 'load'> {
   readonly problem: string | undefined;
   take(step: number): void;
   go(to: Trail): void;
-  /** Gives an empty path its steps, unless the user has taken one meanwhile. */
-  extend(path: Path): void;
+  /** Whether the path is empty, or the user chose its last step, so that Play continues it. */
+  readonly isOpenEnded: boolean;
+  /** Continues the path, unless the user has changed it meanwhile. @returns whether it grew */
+  extend(path: Path): boolean;
   seek(at: number): void;
   /**
    * Moves relative to the last requested state, so that no key press is lost while a state is being
@@ -141,7 +143,17 @@ export function useTravel(session: Session, start: Beginning): Travel {
     },
     [load, isRecording],
   );
-  const take = useCallback((step: number): void => go(stepped(latest.current, step)), [go]);
+  const chosen = useRef<string | undefined>();
+  const take = useCallback(
+    (step: number): void => {
+      const to = stepped(latest.current, step);
+      if (!isRecording && to.path !== latest.current.path) chosen.current = keyOf(to.path);
+      go(to);
+    },
+    [go, isRecording],
+  );
+  const { path: shown } = place.trail;
+  const isOpenEnded = !isRecording && (shown.steps.length === 0 || keyOf(shown) === chosen.current);
   const seek = useCallback(
     (at: number): void => {
       const from = latest.current;
@@ -149,14 +161,29 @@ export function useTravel(session: Session, start: Beginning): Travel {
     },
     [go],
   );
-  const extend = (path: Path): void => {
+  const extend = (path: Path): boolean => {
     const from = latest.current;
-    if (keyOf(from.path) === keyOf(pathTo(path, 0))) go({ ...from, path });
+    const grows = keyOf(from.path) === keyOf(shown) && path.steps.length > shown.steps.length;
+    if (grows) go({ ...from, path });
+    return grows;
   };
   const move = (steps: number): void => seek(latest.current.at + steps);
   const mark = useCallback(
     (kind: Mark['kind'], message: number): void => go(marked(latest.current, kind, message)),
     [go],
   );
-  return { ...place, ...loaded, left, problem, take, go, extend, seek, move, mark, say };
+  return {
+    ...place,
+    ...loaded,
+    left,
+    problem,
+    isOpenEnded,
+    take,
+    go,
+    extend,
+    seek,
+    move,
+    mark,
+    say,
+  };
 }

@@ -173,16 +173,26 @@ function Field({ label, rows, value, onInput }: FieldProps): JSX.Element {
     autocomplete: 'off',
     wrap: 'off',
   } as const;
+  const gutter = useRef<HTMLPreElement>(null);
+  const numbers = value.split('\n').map((_, n) => n + 1);
+  const follow = ({ scrollTop }: HTMLElement): void =>
+    gutter.current?.style.setProperty('translate', `0 ${-scrollTop}px`);
   return (
     <>
       <label for={id}>{label}</label>
-      <textarea
-        id={id}
-        rows={rows}
-        {...plain}
-        value={value}
-        onInput={(event) => onInput(event.currentTarget.value)}
-      />
+      <div class="field" style={{ '--digits': Math.max(2, String(numbers.length).length) }}>
+        <textarea
+          id={id}
+          rows={rows}
+          {...plain}
+          value={value}
+          onInput={(event) => onInput(event.currentTarget.value)}
+          onScroll={(event) => follow(event.currentTarget)}
+        />
+        <div class="gutter" aria-hidden="true">
+          <pre ref={gutter}>{numbers.join('\n')}</pre>
+        </div>
+      </div>
     </>
   );
 }

@@ -1,4 +1,4 @@
-/** Finds something for Play to show, if the user has taken no step yet. */
+/** Finds something for Play to show, after the steps that the user has taken. */
 import type { Path, Session } from '../api/types.ts';
 import { questionsFor } from './questions.ts';
 
@@ -23,5 +23,5 @@ export async function usualRun(session: Session, start: Path): Promise<Path> {
     if (!result?.found) return session.walk(path, 1, RANDOM_STEPS);
     path = result.path;
   }
-  return path.steps.length > 0 ? path : session.walk(path, 1, RANDOM_STEPS);
+  return path.steps.length > start.steps.length ? path : session.walk(path, 1, RANDOM_STEPS);
 }

@@ -3,6 +3,12 @@ import type { Session } from '../api/types.ts';
 import { check, createLibrary, errorText } from '../session/library.ts';
 import type { Answer, Call, WorkerMethods } from './library.ts';
 
+/**
+ * Milliseconds between two progress messages. A deep search reports at every level, and the page
+ * would do nothing but read its messages.
+ */
+const PROGRESS_PAUSE = 50;
+
 const sessions: Session[] = [];
 let library: Promise<StoryLibrary> | undefined;
 
@@ -60,8 +66,12 @@ addEventListener('message', ({ data, ports: [port] }: MessageEvent<Call>) => {
   port.onmessage = () => {
     stopped = true;
   };
+  let said = Number.NEGATIVE_INFINITY;
   const progress = (count: number): boolean => {
-    say({ kind: 'progress', count });
+    if (performance.now() - said >= PROGRESS_PAUSE) {
+      said = performance.now();
+      say({ kind: 'progress', count });
+    }
     return !stopped;
   };
   run(data, progress).then(

@@ -212,12 +212,16 @@ const pullRaftScene: SceneTable<PullRaftVariable, 'Voter'> = {
 
 function pullRaftServer(s: Get<PullRaftVariable>, i: string): ServerScene {
   const commitIndex = numberOf(at(at(s('commitPoint'), i), 'index'));
+  const log = itemsOf(at(s('log'), i));
+  // The validation of trace logs replaces entries that all snapshots cover with a placeholder.
+  const snapshot = log.findLastIndex((entry) => unless('Nil', entry) === undefined) + 1;
   return {
     name: i,
     role: plainText(at(s('state'), i)),
     term: numberOf(at(s('currentTerm'), i)),
     votedFor: unless('Nil', at(s('votedFor'), i)),
-    log: itemsOf(at(s('log'), i)).map((entry, n) => entryOf(entry, n + 1, n + 1 <= commitIndex)),
+    log: log.map((entry, n) => entryOf(entry, n + 1, n + 1 <= commitIndex)).slice(snapshot),
+    ...(snapshot > 0 && { snapshot }),
     commitIndex,
     source: unless('Nil', at(s('syncSource'), i)),
   };

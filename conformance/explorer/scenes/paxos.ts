@@ -179,7 +179,32 @@ type MultiPaxosConstant =
   | 'PrepareSize'
   | 'FirstVoters'
   | 'Change'
-  | 'Alpha';
+  | 'Alpha'
+  | 'Header';
+
+/**
+ * The voters that a value installs, if it is a membership change. A model lists its changes in a
+ * constant, and a trace log writes the voters between commas.
+ */
+function votersAfter(c: Get<MultiPaxosConstant>, value: string): readonly string[] | undefined {
+  if (value.startsWith(',')) return value.split(',').filter(Boolean).sort();
+  const voters = at(c('Change'), value);
+  return voters && namesOf(voters);
+}
+
+/** The voters of each slot for which they are decided. */
+function votersOfSlots(
+  s: Get<MultiPaxosVariable>,
+  c: Get<MultiPaxosConstant>,
+): readonly (readonly string[])[] {
+  let voters = namesOf(c('FirstVoters'));
+  const early = Array.from({ length: numberOf(c('Alpha')) }, () => voters);
+  const later = itemsOf(s('committed')).map((value) => {
+    voters = votersAfter(c, plainText(value)) ?? voters;
+    return voters;
+  });
+  return [...early, ...later];
+}
 
 /**
  * The voters of a slot, as `VotersIn` in MultiPaxosMembers.tla defines them. Undefined if they are
@@ -192,10 +217,9 @@ export function votersOfSlot(
 ): readonly string[] | undefined {
   const committed = itemsOf(s('committed'));
   const known = Math.max(0, slot - numberOf(c('Alpha')));
-  const changes = committed
-    .slice(0, known)
-    .flatMap((value) => at(c('Change'), plainText(value)) ?? []);
-  return known > committed.length ? undefined : namesOf(changes.at(-1) ?? c('FirstVoters'));
+  if (known > committed.length) return undefined;
+  const changes = committed.slice(0, known).map((value) => votersAfter(c, plainText(value)));
+  return changes.findLast((voters) => voters !== undefined) ?? namesOf(c('FirstVoters'));
 }
 
 function leadsWithoutVote(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): boolean {
@@ -211,10 +235,12 @@ function multiPaxosQuorum(
   c: Get<MultiPaxosConstant>,
 ): Pick<Scene, 'quorum' | 'voters'> {
   const first = namesOf(c('FirstVoters'));
-  const accept = plainText(c('AcceptSize'));
-  const prepare = plainText(c('PrepareSize'));
-  const replicas = keysOf(s('maxBal')).length;
-  if (first.length === 0)
+  const replicas = first.length || keysOf(s('maxBal')).length;
+  // A trace log's header has this size unless the quorums are majorities.
+  const logged = at(c('Header'), 'AcceptSize');
+  const accept = numberOf(logged ?? c('AcceptSize'));
+  const prepare = logged === undefined ? numberOf(c('PrepareSize')) : replicas + 1 - accept;
+  if (first.length === 0 || logged !== undefined)
     return {
       quorum: `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.`,
     };
@@ -222,21 +248,27 @@ function multiPaxosQuorum(
     ...itemsOf(s('committed')),
     ...itemsOf(s('cast')).map((vote) => at(vote, 'val')),
   ].map(plainText);
-  const changes = keysOf(c('Change'))
-    .filter((value) => proposed.includes(value))
-    .map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
-  if (changes.every(([, members]) => members === listOf(first)))
-    return { quorum: membersText(first) };
+  // A trace log may contain many changes, and only the last one is of interest.
+  const changes = [
+    ...keysOf(c('Change')).filter((value) => proposed.includes(value)),
+    ...proposed.filter((value) => value.startsWith(',')).slice(-1),
+  ].map((value) => [value, listOf(votersAfter(c, value) ?? [])] as const);
+  const hasChanged = proposed.some((value) => {
+    const voters = votersAfter(c, value);
+    return voters !== undefined && voters.join() !== first.join();
+  });
+  if (!hasChanged) return { quorum: membersText(first) };
   const delay = numberOf(c('Alpha'));
   const later = delay === 1 ? 'from the next slot on' : `but only ${delay} slots after its own`;
   return {
     quorum: changes
-      .map(([value, members]) => `Committing ${value} changes the voters to ${members}, ${later}.`)
+      .map(([value, members]) =>
+        value.startsWith(',')
+          ? `The last committed change makes ${members} the voters, ${later}.`
+          : `Committing ${value} changes the voters to ${members}, ${later}.`,
+      )
       .join(' '),
-    voters: Array.from(
-      { length: itemsOf(s('committed')).length + delay },
-      (_, n) => votersOfSlot(s, c, n + 1) ?? [],
-    ),
+    voters: votersOfSlots(s, c),
   };
 }
 

@@ -27,8 +27,16 @@ import {
   type Texts,
 } from '../api/host.ts';
 import type { StoryLibrary } from '../api/story.ts';
-import type { About, AboutAction, Place, Session, SpecSubject, Subject } from '../api/types.ts';
-import { type Reference, withoutBug, withoutMistakes } from '../causes/reference.ts';
+import type {
+  About,
+  AboutAction,
+  LogsSubject,
+  Place,
+  Session,
+  SpecSubject,
+  Subject,
+} from '../api/types.ts';
+import { type Reference, withoutBug, withoutMistakes, withRuleOn } from '../causes/reference.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
 import { storyModel } from '../stories/models.ts';
@@ -86,7 +94,8 @@ async function openModel(
     subject.mutant === undefined || isCorrect ? undefined : mutantOf(protocol, subject.mutant);
   const spec = sourceOf(texts, files.spec);
   const config = sourceOf(texts, files.config);
-  const source = { ...config, text: adapt(config.text) };
+  const adapted = adapt(config.text);
+  const source = { ...config, text: isCorrect ? withRuleOn(adapted) : adapted };
   const read = readerOf(texts, librariesOf(texts, files.spec));
   const module = loadModule(spec, read);
   const written = parseConfig(source);
@@ -98,15 +107,16 @@ async function openModel(
   const text = async (path: string): Promise<string> => texts.get(path) ?? variant.source(path);
   const variant = new Variant(code, protocol.name, mutant);
   const alone = (): Session => {
-    const machine = new SpecMachine(programOf(module, written));
-    const about = aboutOf(subject, machine, protocol.title, purpose);
+    const shown = isCorrect ? right : written;
+    const machine = new SpecMachine(programOf(module, shown));
+    const hasOwnBug = right.replacements.length < shown.replacements.length;
     return new OpenSession({
-      about,
+      about: { ...aboutOf(subject, machine, protocol.title, purpose), hasOwnBug },
       machine,
-      files: { config: written, read },
+      files: { config: shown, read },
       picture,
       text,
-      reference: withoutBug(module, written),
+      reference: withoutBug(module, shown),
     });
   };
   // A bug planted in the specification has no matching code, so the specification is shown alone
@@ -125,8 +135,10 @@ async function openModel(
         variant,
       });
       if (!machine.isBound()) return alone();
+      const reference = mutant === undefined ? withoutBug(module, right) : undefined;
       const about = {
         ...aboutOf(subject, machine, protocol.title, purpose),
+        hasOwnBug: reference !== undefined,
         changes: variant.changes(),
       };
       return new OpenSession({
@@ -135,7 +147,7 @@ async function openModel(
         files: { config: right, read },
         picture,
         text,
-        reference: mutant === undefined ? withoutBug(module, right) : undefined,
+        reference,
       });
     },
   );
@@ -165,12 +177,13 @@ function openSpecification(subject: SpecSubject): Session {
 function openLogs(
   texts: Texts,
   code: Texts,
-  subject: Extract<Subject, { readonly kind: 'logs' }>,
+  subject: LogsSubject,
   progress: (lines: number) => void,
 ): Session {
   const { protocol: name, processes } = protocolOfLogs(subject.files);
   const path = traceSpecifications[name];
-  const picture = pictureOf(name);
+  // A real cluster's members can change, and only this variant's picture shows that.
+  const picture = pictureOf(`${name}/members`);
   if (path === undefined || picture === undefined)
     throw new Error(
       `These are logs of ${name}; the page reads those of ${Object.keys(traceSpecifications).join(', ')}`,
@@ -179,7 +192,7 @@ function openLogs(
   const spec = sourceOf(texts, path);
   const config = sourceOf(texts, path.replace(/tla$/, 'cfg'));
   const behaviour = behaviourOf(
-    subject.files,
+    subject,
     { spec, config, read: readerOf(texts, librariesOf(texts, path)) },
     progress,
   );
@@ -195,6 +208,7 @@ function openLogs(
   const named = { ...subject, files: subject.files.map((file) => ({ ...file, text: '' })) };
   return new LogSession({
     subject: named,
+    protocol: name,
     title: `${title}: logs of ${processes.join(', ')}`,
     behaviour,
     picture,

@@ -18,8 +18,11 @@ import type {
   About,
   AboutAction,
   Failure,
+  Followed,
   Guard,
+  LogsSubject,
   MessageScene,
+  Milestone,
   Path,
   Place,
   Scene,
@@ -51,6 +54,7 @@ interface Flight {
 
 interface OpenedLogs {
   readonly subject: Subject;
+  readonly protocol: string;
   readonly title: string;
   readonly behaviour: LogBehaviour;
   readonly picture: Picture;
@@ -66,6 +70,28 @@ function parametersOf(process: string, { parameters }: Event): readonly string[]
   return [process, ...Object.values(parameters).map(plain)];
 }
 
+/** The actions that the timeline marks, in all three protocols. */
+const MILESTONES: Readonly<Record<string, Omit<Milestone, 'at'>>> = {
+  BecomeLeader: { sign: 'leader', text: 'becomes leader' },
+  BecomePrimary: { sign: 'leader', text: 'becomes primary' },
+  AdvanceCommitIndex: { sign: 'commit', text: 'commits' },
+  AdvanceCommitPoint: { sign: 'commit', text: 'commits' },
+  Commit: { sign: 'commit', text: 'commits' },
+  Restart: { sign: 'crash', text: 'restarts' },
+};
+
+function milestonesOf(events: readonly ExplainedEvent[]): readonly Milestone[] {
+  const started = new Set<string>();
+  return events.flatMap(({ log: { header }, event }, n): readonly Milestone[] => {
+    const kind = MILESTONES[event.action];
+    // A server's first start is logged as a restart too.
+    const isStart = kind?.sign === 'crash' && !started.has(header.process);
+    started.add(header.process);
+    if (kind === undefined || isStart) return [];
+    return [{ at: n + 1, sign: kind.sign, text: `${header.process} ${kind.text}` }];
+  });
+}
+
 export class LogSession implements Session {
   readonly about: About;
   readonly text: OpenedLogs['text'];
@@ -75,20 +101,21 @@ export class LogSession implements Session {
   /** The message that each line handles, by line number. */
   private readonly received: ReadonlyMap<number, Flight>;
   private readonly model: Model;
+  private readonly constants: Map<string, Value> = new Map();
 
-  constructor({ subject, title, behaviour, picture, code, text }: OpenedLogs) {
+  constructor({ subject, protocol, title, behaviour, picture, code, text }: OpenedLogs) {
     this.behaviour = behaviour;
     this.picture = picture;
     this.text = text;
-    const { specification, events, at, summary, end } = behaviour;
+    const { specification, events, at, summary, end, group, groups } = behaviour;
     this.model = specification.model;
-    const actions = events.map(({ event }) => event.action);
-    const names = new Set(actions);
+    const names = new Set(events.map(({ event }) => event.action));
     if (at !== undefined) names.add(actionOf(at).name);
     // Variables that only pass a line's data to the specification are hidden.
     const [first] = events;
     const given =
       first === undefined ? [] : first.spec.givenFor(first.from, first.event, first.step.received);
+    const { overridden } = events.at(-1)?.spec ?? specification;
     this.about = {
       subject,
       title,
@@ -97,14 +124,22 @@ export class LogSession implements Session {
         .map((v) => v.name)
         .filter((name) => !given.includes(name)),
       actions: [...names].flatMap((name) => this.aboutAction(name, code)),
-      properties: specification.properties(),
+      // Validation checks properties of steps. Invariants with the same names need whole states.
+      properties: [],
       changes: [],
       recording: {
+        protocol,
+        group,
+        groups,
         steps: events.length,
         at: at === undefined ? 0 : events.length,
+        isRejected: at !== undefined,
         summary,
         end,
-        actions,
+        milestones: milestonesOf(events),
+        trimmed: this.model.module.variables.flatMap(({ name }, i) =>
+          overridden.has(i) || given.includes(name) ? [name] : [],
+        ),
       },
     };
     [this.flights, this.received] = flightsOf(events, picture.keep);
@@ -130,7 +165,7 @@ export class LogSession implements Session {
       scene: this.scene(n, variables),
       steps: this.steps(n),
       properties: [],
-      kept: n === 0 ? [] : specification.properties().map((name) => ({ name, holds: true })),
+      kept: specification.properties().map((name) => ({ name, holds: true })),
       ...(at !== undefined && n === events.length ? { failure: failureAt(at) } : {}),
     };
   }
@@ -194,7 +229,7 @@ export class LogSession implements Session {
     return { found: false, states: length + 1 - path.steps.length, complete: true };
   }
 
-  async load(): Promise<Path> {
+  async load(): Promise<Followed> {
     throw new Error(
       'These are the logs of a cluster. Open the model of the trace, and drop it there.',
     );
@@ -255,15 +290,19 @@ export class LogSession implements Session {
     ];
   }
 
+  /** Caches constants, because evaluating a definition compiles it. */
+  private readonly constant = (name: string): Value =>
+    getOrCompute(this.constants, name, () => constantOf(this.model, name));
+
   private scene(n: number, variables: View['variables']): Scene {
-    const { picture, model } = this;
+    const { picture } = this;
     const flying = this.flights.filter(({ from, until }) => from <= n && n <= until);
     const network: Value = { kind: 'set', items: flying.map(({ message }) => message) };
     const variable = (name: string): Value =>
       name === picture.network
         ? network
         : (variables.find((v) => v.name === name)?.value ?? { kind: 'set', items: [] });
-    const scene = picture.draw(variable, (name) => constantOf(model, name));
+    const scene = picture.draw(variable, this.constant);
     const servers = new Set(scene.servers.map(({ name }) => name));
     // Replies to clients are not drawn, because no line handles them.
     const messages = flying.flatMap(({ id, message }): readonly MessageScene[] => {
@@ -372,6 +411,8 @@ const MAX_LINES = 50_000;
 const EVERY = 200;
 
 interface LogBehaviour {
+  readonly group: number;
+  readonly groups: number;
   readonly specification: Specification;
   readonly events: readonly ExplainedEvent[];
   readonly at: Unexplained | undefined;
@@ -444,25 +485,23 @@ export function protocolOfLogs(files: readonly TextFile[]): {
 }
 
 /**
- * Looks for a behaviour that explains each group's logs, and stops at the first group without one.
- * The servers' steps are interleaved in a plausible order.
+ * Looks for a behaviour that explains each group's logs, with the servers' steps in a plausible
+ * order. It returns the chosen group, or else the first that fails, or else the first one.
  * @param limit the most lines to keep
  * @throws TlaError if the logs cannot be read
  */
 export function behaviourOf(
-  files: readonly TextFile[],
+  { files, group: chosen }: Omit<LogsSubject, 'kind'>,
   spec: SpecificationFiles,
   progress: (lines: number) => void,
   limit: number = MAX_LINES,
 ): LogBehaviour {
   const { groups } = commonHeader(openLogs(files, 0));
-  let first: LogBehaviour | undefined;
+  let wanted: LogBehaviour | undefined;
+  let failed: LogBehaviour | undefined;
   const notes = new Set<string>();
-  const noted = (found: LogBehaviour): LogBehaviour => ({
-    ...found,
-    summary: [found.summary, ...notes].join(' '),
-  });
   for (const [group, constants] of groups.entries()) {
+    if (failed !== undefined && group !== chosen) continue;
     const specification = new Specification(spec, constants);
     const beginning: ExplainedEvent[] = [];
     const end: ExplainedEvent[] = [];
@@ -486,14 +525,19 @@ export function behaviourOf(
     const events = result.at === undefined ? beginning : end.slice(-limit);
     const of = groups.length === 1 ? '' : ` of group ${group} (there are ${groups.length})`;
     const behaviour = {
+      group,
+      groups: groups.length,
       specification,
       events,
       at: result.at,
       ...describe(result, { steps, kept: events.length }, spec.spec.path, of),
     };
-    if (result.at !== undefined || result.unknown !== undefined) return noted(behaviour);
-    first ??= behaviour;
+    if (result.at !== undefined || result.unknown !== undefined) failed ??= behaviour;
+    if (group === (chosen ?? 0)) wanted = behaviour;
   }
-  if (first === undefined) throw new Error('The logs name no group');
-  return noted(first);
+  const shown = chosen === undefined ? (failed ?? wanted) : wanted;
+  if (shown === undefined) throw new Error(`The logs have no group ${chosen ?? 0}`);
+  const elsewhere =
+    failed === undefined || failed === shown ? [] : [`Group ${failed.group} fails validation.`];
+  return { ...shown, summary: [shown.summary, ...elsewhere, ...notes].join(' ') };
 }

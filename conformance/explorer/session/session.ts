@@ -8,13 +8,14 @@ import {
   usesChanceOrClock,
   withPlace,
 } from '../../checker/index.ts';
-import { getOrCompute, once } from '../../support/index.ts';
+import { getOrCompute, groupBy, grouped, once } from '../../support/index.ts';
 import type { Cause } from '../api/cause.ts';
 import { isOfCode, type StepDifference } from '../api/difference.ts';
-import { callOf, differingIn, violatedIn } from '../api/path.ts';
+import { type Call, callOf, differingIn, labelOf, MAX_PATH, violatedIn } from '../api/path.ts';
 import type {
   About,
   Failure,
+  Followed,
   Guard,
   Path,
   Property,
@@ -35,6 +36,7 @@ import { protocolFailure } from '../failures/index.ts';
 import type { Moment } from '../failures/moment.ts';
 import { genericScene } from '../scenes/index.ts';
 import { arrowsOf, NOTHING, type Picture } from '../scenes/table.ts';
+import { effectsOf, type Valuation } from './effects.ts';
 import { endingOf, errorFailure } from './ending.ts';
 import { explainViolation } from './explain.ts';
 import {
@@ -62,6 +64,9 @@ interface Known<T extends State> {
   readonly from: { readonly known: Known<T>; readonly step: number } | undefined;
   /** The step that led here. */
   readonly last: PathStep | undefined;
+  /** The number of steps that led here. */
+  readonly depth: number;
+  readonly leftBoundsAt: View['leftBoundsAt'];
   /** A cache for the explanations of later failures. */
   scene?: Scene;
   /** Set if the steps cannot be evaluated. `moves` is then empty. */
@@ -151,13 +156,7 @@ export class OpenSession<T extends State> implements Session {
   async reportedCause(path: Path, difference: StepDifference): Promise<Cause | undefined> {
     const known = this.at(path);
     if (!isOfCode(difference) || known.error !== undefined) return undefined;
-    const { heap } = this.model;
-    const { instances } = this.machine.program;
-    const calls = [...instances, ...instances.flatMap(labelsOfInstance)].map((label) => {
-      const values = label.parameters.map(({ value }) => value);
-      return { action: label.name, parameters: values.map((id) => heap.toText(id)), values };
-    });
-    const call = callOf(difference, calls);
+    const call = callOf(difference, this.calls());
     if (call === undefined) return undefined;
 
     // If the specification was edited since the report, it may contradict the kind of difference.
@@ -174,18 +173,37 @@ export class OpenSession<T extends State> implements Session {
     return this.causes.ofReported(stepsTo(known), { ...step, isCodeOnly: true }, difference);
   }
 
+  /** Each action with each list of parameters, as texts and as values. */
+  private calls(): readonly (Call & { readonly values: readonly number[] })[] {
+    const { heap } = this.model;
+    const { instances } = this.machine.program;
+    return [...instances, ...instances.flatMap(labelsOfInstance)].map((label) => {
+      const values = label.parameters.map(({ value }) => value);
+      return { action: label.name, parameters: values.map((id) => heap.toText(id)), values };
+    });
+  }
+
+  /** The steps that a walk or a search from a state may take. */
+  private boundsFrom({ leftBoundsAt }: Known<T>): (from: T, to: T) => boolean {
+    return (from, to) => leftBoundsAt !== undefined || isWithin(this.machine.program, from, to);
+  }
+
+  /** A constraint that cannot be evaluated excludes no state. */
+  private isOutside(from: T | undefined, to: T): boolean {
+    return this.orError(() => isWithin(this.machine.program, from, to)) === false;
+  }
+
   async walk(path: Path, seed: number, steps: number): Promise<Path> {
     const random = new Random(seed);
     const { machine } = this;
     const seen = new Set<string>();
+    const isInBounds = this.boundsFrom(this.at(path));
     let at = path;
     for (let i = 0; i < steps; i++) {
       const { state, moves } = this.at(at);
       seen.add(machine.key(state));
       const next = moves.flatMap(({ name, to }, step) =>
-        to !== undefined && isWithin(machine.program, state, to)
-          ? [{ name, step, key: machine.key(to) }]
-          : [],
+        to !== undefined && isInBounds(state, to) ? [{ name, step, key: machine.key(to) }] : [],
       );
       const chosen = random.step(next, {
         name: (n) => n.name,
@@ -204,19 +222,51 @@ export class OpenSession<T extends State> implements Session {
     progress: (states: number) => boolean,
   ): Promise<SearchResult> {
     const isWanted = predicateOf(this.model, this.files, expression);
-    const found = await search(this.machine, this.at(path).state, isWanted, async (states) => {
+    const start = this.at(path);
+    const goesOn = async (states: number): Promise<boolean> => {
       // Yield, so that a request to stop can arrive.
       await new Promise((resume) => setTimeout(resume, 0));
       return progress(states);
-    });
-    if ('steps' in found)
-      return { found: true, path: { ...path, steps: [...path.steps, ...found.steps] } };
-    const complete = found.complete && !usesChanceOrClock(this.model);
-    return { found: false, states: found.states, complete };
+    };
+    const found = await search(this.machine, start.state, isWanted, this.boundsFrom(start), goesOn);
+    if (!('steps' in found))
+      return { ...found, found: false, complete: found.complete && !usesChanceOrClock(this.model) };
+    if (found.steps.length > MAX_PATH)
+      throw new Error(
+        `A state matches after ${grouped(found.steps.length)} steps, but the page shows at most ${grouped(MAX_PATH)}.`,
+      );
+    return { found: true, path: { ...path, steps: [...path.steps, ...found.steps] } };
   }
 
-  async load(file: TextFile): Promise<Path> {
-    return recordedWay(this.machine, this.model, file).path;
+  async load(file: TextFile): Promise<Followed> {
+    const { path, refused } = recordedWay(this.machine, this.model, file);
+    if (refused === undefined) return { path };
+    const { message, action, after } = refused;
+    const known = this.at(path);
+    const logged = { name: action?.name ?? 'Next', parameters: action?.parameters ?? [] };
+    const step = after && { ...logged, before: known.state.values, after, isCodeOnly: true };
+    const named = action && {
+      action: action.name,
+      parameters: action.parameters.map((id) => this.model.heap.toText(id)),
+    };
+    // A trace may name no action, or leave out its parameters.
+    const nearest = step && this.causes.nearest({ ...step, name: 'Next', parameters: [] });
+    const isNearest = named === undefined || named.action === nearest?.action;
+    const call = isNearest && logged.parameters.length === 0 ? (nearest ?? named) : named;
+    const label = call === undefined ? 'which names no action' : labelOf(call);
+    // Only a mutant refuses a step that the specification allows.
+    if (step !== undefined && this.causes.allows(step)) {
+      const difference = { kind: 'spec-only', step: label, detail: undefined } as const;
+      return { path, refused: { message, difference, cause: undefined } };
+    }
+    const difference = { kind: 'trace', step: label, detail: undefined } as const;
+    const exact = callOf(difference, this.calls());
+    const next = step && {
+      ...step,
+      ...(exact && { name: exact.action, parameters: exact.values }),
+    };
+    const cause = next && this.causes.of([...stepsTo(known), next], undefined);
+    return { path, refused: { message, difference, cause } };
   }
 
   /** Returns the state at the end of a path, using the cache. */
@@ -246,8 +296,13 @@ export class OpenSession<T extends State> implements Session {
       const moves = this.orError(() => this.machine.moves(state));
       const move = from?.known.moves[from.step];
       const last = from && move && pathStep(from.known.state, move);
+      const depth = from === undefined ? 0 : from.known.depth + 1;
       known = {
         state,
+        depth,
+        leftBoundsAt:
+          from?.known.leftBoundsAt ??
+          (this.isOutside(from?.known.state, state) ? depth : undefined),
         before: from?.known.state,
         from,
         last,
@@ -304,6 +359,7 @@ export class OpenSession<T extends State> implements Session {
       variables,
       scene,
       steps: this.steps(known, scene),
+      ...(known.leftBoundsAt !== undefined && { leftBoundsAt: known.leftBoundsAt }),
       properties: judged.properties,
       kept: [...judged.kept, ...ended],
       ...(failure === undefined ? {} : { failure }),
@@ -437,7 +493,29 @@ export class OpenSession<T extends State> implements Session {
     return { properties, kept: program.impliedActions.map(judged) };
   }
 
-  private steps({ state, moves }: Known<T>, scene: Scene | undefined): readonly Step[] {
+  /** The effects of the steps that share their label with another one. */
+  private effects({ state, moves }: Known<T>): ReadonlyMap<Move<T>, string | undefined> {
+    const { heap } = this.model;
+    const valuation = ({ values }: State): Valuation =>
+      new Map(this.about.variables.map((name, i) => [name, treeOf(heap, values[i] ?? 0)]));
+    const labels = groupBy(
+      moves.slice(0, MAX_NAMED).flatMap((move) => (move.to ? [{ move, to: move.to }] : [])),
+      ({ move }) => `${move.name} ${move.parameters.join()}`,
+    );
+    return new Map(
+      [...labels.values()]
+        .filter((alike) => alike.length > 1)
+        .flatMap((alike) => {
+          const nexts = alike.map(({ to }) => valuation(to));
+          const effects = effectsOf(valuation(state), nexts);
+          return alike.map(({ move }, n) => [move, effects[n]] as const);
+        }),
+    );
+  }
+
+  private steps(known: Known<T>, scene: Scene | undefined): readonly Step[] {
+    const { state, moves, leftBoundsAt } = known;
+    const effects = once(() => this.effects(known));
     const { about, model, picture, machine } = this;
     const network = picture?.network === undefined ? -1 : about.variables.indexOf(picture.network);
     let messages: readonly (number | undefined)[] | undefined;
@@ -469,6 +547,11 @@ export class OpenSession<T extends State> implements Session {
               : arrowsOf(treeOf(model.heap, message), scene);
           return (arrows.find((arrow) => arrow.to === server) ?? arrows[0])?.id;
         },
+        get effect(): string | undefined {
+          return effects().get(move);
+        },
+        leavesBounds:
+          leftBoundsAt === undefined && move.to !== undefined && this.isOutside(state, move.to),
         keepsMessage: picture?.keep.includes(name) ?? false,
         server,
       };

@@ -155,7 +155,7 @@ it("the explorer can step through a cluster's trace logs to the last line, even 
   // A walk must not cut off the remaining lines.
   await page.keyboard.press('r');
   await position(page).toBe(`511 of ${steps}`);
-  expect(page.url()).toMatch(/\?line=511$/);
+  expect(page.url()).toMatch(/\?line=511&/);
   await page.keyboard.press('G');
   await position(page).toBe(`${steps} of ${steps}`);
   expect(await page.locator('.steps').textContent()).toContain('This is the last line.');

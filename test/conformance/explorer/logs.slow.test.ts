@@ -116,7 +116,7 @@ describe('logs with more lines than the page keeps', async () => {
   const config = sourceOf(texts, path.replace(/tla$/, 'cfg'));
   const limited = (files: readonly TextFile[]) =>
     behaviourOf(
-      files,
+      { files },
       { spec, config, read: readerOf(texts, librariesOf(texts, path)) },
       () => {},
       10,
@@ -135,8 +135,11 @@ describe('logs with more lines than the page keeps', async () => {
     );
     const whole = await open(files);
     const { events, summary } = limited(files);
+    const first = (whole.about.recording?.steps ?? 0) - 10;
+    const last = await Promise.all(events.map((_, n) => whole.view(pathTo(first + n))));
+    expect(events).toHaveLength(10);
     expect(events.map(({ event }) => event.action)).toEqual(
-      whole.about.recording?.actions.slice(-10),
+      last.map(({ steps }) => steps[0]?.action),
     );
     expect(summary).toContain('only the last 10 lines before this line');
   });

@@ -122,7 +122,7 @@ describe('a specification alone', () => {
     });
     expect(await session.initial()).toHaveLength(2);
     const states = [5, 6].map((x) => ({ x: { '#bigint': String(x) } }));
-    const path = await session.load({
+    const { path } = await session.load({
       path: 'up.itf.json',
       text: JSON.stringify({ vars: ['x'], states }),
     });
