@@ -252,7 +252,7 @@ export async function findBrokenState(
   bug: ReportedBug,
   stored: BrokenState | undefined,
 ): Promise<BrokenState> {
-  const story = library.tours.find(
+  const story = library.guidedStories.find(
     ({ subject: s }) =>
       s.kind === 'model' && s.protocol === bug.protocol && s.mutant === bug.mutant.id,
   );

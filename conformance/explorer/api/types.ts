@@ -491,7 +491,7 @@ export interface Library {
     }[];
     readonly mutants: readonly AboutMutant[];
   }[];
-  readonly tours: readonly Tour[];
+  readonly guidedStories: readonly GuidedStory[];
   /** The running cluster that is shown before the user chooses a subject. */
   readonly running: Pick<Chapter, 'subject' | 'path'>;
   /**
@@ -527,7 +527,7 @@ export interface Chapter {
 }
 
 /** A guided counterexample, and the rule of the protocol that prevents it. */
-export interface Tour extends Chapter {
+export interface GuidedStory extends Chapter {
   readonly id: string;
   readonly title: string;
   readonly summary: string;

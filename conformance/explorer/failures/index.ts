@@ -1,5 +1,5 @@
 /**
- * The headlines of the main safety properties, and of those that a tour or a real bug's page shows.
+ * The headlines of the main safety properties, and of those that a story or a real bug's page shows.
  * fallback.ts words all others.
  */
 import type { Failure } from '../api/types.ts';

@@ -119,7 +119,7 @@ export function onlyWay({ spec, config, read }: SpecFiles, steps: number): At {
   const model = loadModel(spec, config, read);
   const machine = new SpecMachine(compileProgram(model, plainLayout(model.module)));
   let [state] = machine.initial();
-  for (let n = 0; n < steps; n++) state = state && machine.moves(state)[0]?.to;
+  for (let n = 0; n < steps; n++) state = state && machine.transitions(state)[0]?.to;
   if (state === undefined) throw new Error(`internal: ${spec.path} has fewer than ${steps} steps`);
   return atOf({ state, path: { initial: 0, steps: Array(steps).fill(0) } });
 }
@@ -159,7 +159,8 @@ export function endOf(
     // Several states of the code may map to one state of the specification, so prefer the one in
     // which the two sides differ.
     const found =
-      ways.find(({ state }) => machine.moves(state).some(({ side }) => side !== 'both')) ?? ways[0];
+      ways.find(({ state }) => machine.transitions(state).some(({ side }) => side !== 'both')) ??
+      ways[0];
     return found && atOf(found);
   } catch {
     // If the initial states differ, there is no state to show.

@@ -24,7 +24,7 @@ export function openBrowser(address: string, say: (text: string) => void): void 
 
 /**
  * The folder with the page. In a clone, the page is rebuilt first if needed.
- * @param isQuick skips the slow part of that build, which only the pages of known bugs use
+ * @param isQuick skips the slow part of that build, which only the pages of real bugs use
  * @throws TlaError `usage` if the page is missing
  */
 export function pageFolder(isQuick = false): string {

@@ -7,18 +7,19 @@ import type { Link } from '../api/link.ts';
 import { keyOf, pathTo } from '../api/path.ts';
 import type {
   About,
+  GuidedStory,
   Library,
   LogsSubject,
   Path,
   Rule,
   Session,
   Step,
-  Tour,
   View,
 } from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';
 import { BugBanner } from './bug.tsx';
 import { Headline } from './failure.tsx';
+import { GuidedBanner, isOnChapter } from './guided-story.tsx';
 import { Initials } from './initials.tsx';
 import { type Command, Help, useKeys } from './keys.tsx';
 import { fingerprintOf } from './open.ts';
@@ -32,7 +33,6 @@ import { SpaceTime } from './space-time.tsx';
 import { Stage } from './stage.tsx';
 import { Steps } from './steps.tsx';
 import { Toolbar } from './toolbar.tsx';
-import { isOnTour, TourBanner } from './tour.tsx';
 import { type Beginning, carried, START, type Travel, useTravel } from './trail.ts';
 import { usualRun } from './usual-run.ts';
 import { Variables } from './variables.tsx';
@@ -44,7 +44,7 @@ export interface Opened extends Beginning {
   readonly session: Session;
   /** The subject as the address has it. */
   readonly subject: string;
-  readonly story: Tour | undefined;
+  readonly story: GuidedStory | undefined;
   /** Whether this is the story's second chapter, which shows the fix. */
   readonly isCure: boolean;
   /** Something to say about how it was opened. */
@@ -291,7 +291,7 @@ export function Explorer({ opened, onFiles }: Props): JSX.Element {
   useAddress(link, travel.go);
   const share = useShare(() => sharedFragment(link, about.subject));
   const chapter = isCure ? story?.cure : story;
-  const isTold = chapter === undefined ? bug !== undefined : isOnTour(chapter, trail);
+  const isTold = chapter === undefined ? bug !== undefined : isOnChapter(chapter, trail);
   const findRun = (): Promise<boolean> =>
     usualRun(session, trail.path).then(travel.extend, (error: unknown) => {
       travel.say(String(error));
@@ -331,7 +331,7 @@ export function Explorer({ opened, onFiles }: Props): JSX.Element {
         )}
         {bug !== undefined && <BugBanner bug={bug} travel={travel} all={all} onAll={setAll} />}
         {story !== undefined && (
-          <TourBanner tour={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />
+          <GuidedBanner story={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />
         )}
         <Headline
           view={view}

@@ -6,7 +6,9 @@ import type { About, Checked, Session, SpecSubject, Subject } from '../api/types
  * The methods of the worker itself. It appends a progress callback to the arguments of every call.
  */
 export interface WorkerMethods {
-  start(base: string): Promise<Pick<StoryLibrary, 'protocols' | 'stories' | 'tours' | 'running'>>;
+  start(
+    base: string,
+  ): Promise<Pick<StoryLibrary, 'protocols' | 'stories' | 'guidedStories' | 'running'>>;
   story(id: string, hasRule: boolean): Promise<readonly StoryRun[]>;
   open(
     subject: Subject,

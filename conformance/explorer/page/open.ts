@@ -16,9 +16,9 @@ import type {
   TextFile,
 } from '../api/types.ts';
 import type { Opened } from './explorer.tsx';
+import { firstCaptioned } from './guided-story.tsx';
 import { localCommand } from './hosted.ts';
 import { reportedAt, reportedBy } from './reported.ts';
-import { firstCaptioned } from './tour.tsx';
 import { START } from './trail.ts';
 import { usualFirst } from './usual.ts';
 
@@ -30,7 +30,7 @@ export async function openLink(
 ): Promise<Opened> {
   // `story/ID` begins a story, `/end` is its last state, and `/cure` what saves the protocol.
   const [id, part] = (link.story ?? storyIn(link.subject))?.split('/') ?? [];
-  const named = library.tours.find((s) => s.id === id);
+  const named = library.guidedStories.find((s) => s.id === id);
   if (named === undefined && storyIn(link.subject) !== undefined)
     throw new Error(`There is no story ${storyIn(link.subject)}.`);
   // An old link may name a story that has moved to another model. Its path then opens without the

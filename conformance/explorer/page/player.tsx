@@ -7,9 +7,9 @@ import { isLeader } from '../api/board.ts';
 import { violatedIn } from '../api/path.ts';
 import type { Chapter, Milestone, Recording, Step, View } from '../api/types.ts';
 import { termClass } from './board.tsx';
+import { firstCaptioned } from './guided-story.tsx';
 import type { Command } from './keys.tsx';
 import { Icon } from './parts.tsx';
-import { firstCaptioned } from './tour.tsx';
 import type { Travel } from './trail.ts';
 
 /** The speeds that the button cycles through. A story's speeds are multiples of reading speed. */

@@ -14,6 +14,8 @@ import type { Range } from './views.ts';
 
 const ROW = 24;
 const LANE = 22;
+/** The longest name of an action that is never cut for its parameters. */
+const SHORT_NAME = 15;
 
 interface Event {
   readonly label: string;
@@ -175,7 +177,9 @@ export function SpaceTime({
                   onClick={() => seek(rows.first + row)}
                 >
                   <span class="number">{rows.first + row}</span>
-                  <span class="label">{label}</span>
+                  <span class="label" data-short={label.length <= SHORT_NAME}>
+                    {label}
+                  </span>
                   {parameters !== '' && <span class="parameters">({parameters})</span>}
                   {violates.length > 0 && <Icon name="fails" />}
                 </button>

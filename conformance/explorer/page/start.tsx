@@ -1,4 +1,4 @@
-/** The start page, which lists the stories, the guided tours, the real bugs and the models. */
+/** The start page, which lists the stories, the guided stories, the real bugs and the models. */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { counted } from '../../support/index.ts';
@@ -235,10 +235,10 @@ export function Start({ library, problem, onFiles }: Props): JSX.Element {
           TLA+ specification beside the TypeScript.
         </p>
       </section>
-      <section aria-labelledby="tours-title">
-        <h2 id="tours-title">Guided tours, one message at a time</h2>
+      <section aria-labelledby="guided-title">
+        <h2 id="guided-title">More stories, one message at a time</h2>
         <ul class="stories">
-          {library.tours.map(({ id, title, summary }) => (
+          {library.guidedStories.map(({ id, title, summary }) => (
             <li key={id}>
               <a href={link('story', id)}>{title}</a>
               <p>{summary}</p>

@@ -39,8 +39,8 @@ const methods: WorkerMethods = {
       specifications: () => texts(base, 'specifications.json.gz'),
       code: () => texts(base, 'code.json.gz'),
     });
-    const { protocols, stories, tours, running } = await library;
-    return { protocols, stories, tours, running };
+    const { protocols, stories, guidedStories, running } = await library;
+    return { protocols, stories, guidedStories, running };
   },
   story: async (id, hasRule) => (await started()).story(id, hasRule),
   async open(subject, progress) {

@@ -184,10 +184,10 @@ type MultiPaxosConstant =
 
 /**
  * The voters that a value installs, if it is a membership change. A model lists its changes in a
- * constant, and a trace log writes the voters between commas.
+ * constant, and a trace log writes the voters between commas, and other members after them.
  */
 function votersAfter(c: Get<MultiPaxosConstant>, value: string): readonly string[] | undefined {
-  if (value.startsWith(',')) return value.split(',').filter(Boolean).sort();
+  if (value.startsWith(',')) return value.split(',').slice(1, -1).sort();
   const voters = at(c('Change'), value);
   return voters && namesOf(voters);
 }

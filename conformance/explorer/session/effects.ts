@@ -24,6 +24,13 @@ function changedParts(name: string, before: Value | undefined, after: Value): re
   });
 }
 
+/** The innermost fields of a value. */
+function fieldsOf(name: string, value: Value): readonly Part[] {
+  return value.kind === 'record'
+    ? value.fields.flatMap(([field, inner]) => fieldsOf(field, inner))
+    : [[name, plainText(value)]];
+}
+
 /** One new record is usually a message, which its fields describe best. */
 function changedMembers(name: string, before: Value, after: Value): readonly Part[] {
   const onlyIn = (set: Value, other: Value): readonly Value[] => {
@@ -35,9 +42,7 @@ function changedMembers(name: string, before: Value, after: Value): readonly Par
   const added = onlyIn(after, before);
   const [only] = added.length === 1 ? added : [];
   return [
-    ...(only?.kind === 'record'
-      ? only.fields.map(([field, value]): Part => [field, plainText(value)])
-      : listed('gains', added)),
+    ...(only?.kind === 'record' ? fieldsOf(name, only) : listed('gains', added)),
     ...listed('loses', onlyIn(before, after)),
   ];
 }

@@ -13,7 +13,7 @@ import { counted, truncate } from '../../support/index.ts';
 import { type Call, keyOf, pathTo } from '../api/path.ts';
 import type { About, Cycle, Failure, Path } from '../api/types.ts';
 import { excerptOf, marksOf } from './explain.ts';
-import { isWithin, type Machine, type Move, type State } from './machine.ts';
+import { isWithin, type Machine, type State, type Transition } from './machine.ts';
 
 /** The most steps that a headline lists. */
 const MAX_LISTED = 4;
@@ -29,11 +29,11 @@ interface Explored<T extends State> {
   readonly about: About;
   readonly machine: Machine<T>;
   /** The innermost action of a step, if it says more than the label. */
-  inner(from: T, move: Move<T>): Call | undefined;
+  inner(from: T, transition: Transition<T>): Call | undefined;
   at(path: Path): {
     readonly state: T;
     readonly before: T | undefined;
-    readonly moves: readonly Move<T>[];
+    readonly transitions: readonly Transition<T>[];
     readonly error?: TlaError;
   };
 }
@@ -48,11 +48,11 @@ export function endingOf<T extends State>(
 ): Failure | undefined {
   const { program } = machine;
   const { model } = program;
-  const { state, before, moves, error } = at(path);
+  const { state, before, transitions, error } = at(path);
   if (error !== undefined) return errorFailure(error, undefined);
   if (about.subject.kind !== 'spec') return undefined;
   // The checker does not expand a state outside the constraints, so it reports no deadlock there.
-  if (moves.length === 0 && model.checkDeadlock && isWithin(program, before, state))
+  if (transitions.length === 0 && model.checkDeadlock && isWithin(program, before, state))
     return deadlockFailure(about, blockedActions(model, state.values, path.steps.length + 1));
   const { cycle } = about.subject;
   if (cycle === undefined || keyOf(cycle.path) !== keyOf(path)) return undefined;
@@ -61,23 +61,25 @@ export function endingOf<T extends State>(
   // The specification may have changed since the link was made.
   const isCycle = first >= 0 && machine.key(after(first).state) === machine.key(state);
   if (!isCycle || !model.liveness.some(({ name }) => name === cycle.property)) return undefined;
-  const callOf = (from: T, move: Move<T>): Call =>
-    inner(from, move) ?? {
-      action: move.name,
-      parameters: move.parameters.map((id) => model.heap.toText(id)),
+  const callOf = (from: T, transition: Transition<T>): Call =>
+    inner(from, transition) ?? {
+      action: transition.name,
+      parameters: transition.parameters.map((id) => model.heap.toText(id)),
     };
   const taken = path.steps.slice(first).flatMap((step, i) => {
     const from = after(first + i);
-    return from.moves.slice(step, step + 1).map((move) => callOf(from.state, move));
+    return from.transitions
+      .slice(step, step + 1)
+      .map((transition) => callOf(from.state, transition));
   });
-  const possible = moves.filter(
+  const possible = transitions.filter(
     ({ to }) => to !== undefined && machine.key(to) !== machine.key(state),
   );
   return livenessFailure(
     model,
     cycle,
     taken,
-    possible.map((move) => callOf(state, move)),
+    possible.map((transition) => callOf(state, transition)),
   );
 }
 

@@ -39,8 +39,8 @@ import type {
 import { type Reference, withoutBug, withoutMistakes, withRuleOn } from '../causes/reference.ts';
 import { Variant } from '../code/variant.ts';
 import { pictureOf } from '../scenes/index.ts';
+import { guidedStories, running } from '../stories/guided.ts';
 import { storyModel } from '../stories/models.ts';
-import { running, tours } from '../stories/tours.ts';
 import { filesOf, librariesOf, listed, mutantOf, protocolOf, purposeOf } from './catalogue.ts';
 import { check, errorText } from './check.ts';
 import { behaviourOf, LogSession, protocolOfLogs } from './log-session.ts';
@@ -62,7 +62,7 @@ export async function createLibrary(host: Host): Promise<StoryLibrary> {
       const code = await host.code();
       return runStory(id, hasRule, code, (subject) => openModel(texts, code, subject));
     },
-    tours,
+    guidedStories,
     running,
     check: async (subject, progress) => check(subject, progress),
     open: async (subject, progress = () => {}) => {

@@ -26,10 +26,10 @@ import { messageOf } from '../../support/index.ts';
 import { functionPlace } from '../api/host.ts';
 import type { Guard, Place } from '../api/types.ts';
 import type { Variant } from '../code/variant.ts';
-import { type Machine, type Move, resultOf } from './machine.ts';
+import { type Machine, resultOf, type Transition } from './machine.ts';
 
 /** A step with its label in the specification. */
-type Labelled<S> = Move<Pair<S>> & { readonly label: number };
+type Labelled<S> = Transition<Pair<S>> & { readonly label: number };
 
 /** The code being explored, and an instrumented variant that reports its guards. */
 export interface Code<S, A extends Tagged> {
@@ -75,19 +75,19 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     return [...initial.pairs].sort(byBothSides);
   }
 
-  moves(from: Pair<S>): readonly Move<Pair<S>>[] {
+  transitions(from: Pair<S>): readonly Transition<Pair<S>>[] {
     const { check } = this;
     check.compare(from);
     const found = [
       ...check.successors.map((c) => this.ofCode(from, c)),
       ...check.mismatches.flatMap((m) => this.withoutCode(from, m)),
-      ...(this.isInferring ? this.idleMoves(from) : []),
+      ...(this.isInferring ? this.idleTransitions(from) : []),
     ];
     return found.sort((a, b) => order(a) - order(b) || compareTargets(a.to, b.to));
   }
 
   /** A step that changes nothing is no successor of a pure binding, but a user may take it. */
-  private idleMoves(from: Pair<S>): readonly Labelled<S>[] {
+  private idleTransitions(from: Pair<S>): readonly Labelled<S>[] {
     return this.sides.graph
       .stepsFrom(from)
       .filter(({ to }) => to.fpA === from.fpA && to.fpB === from.fpB)
@@ -154,7 +154,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
   /**
    * The name and the parameters of a step; the code's name for it where the specification has none.
    */
-  private called(label: number, action?: A): Pick<Move<Pair<S>>, 'name' | 'parameters'> {
+  private called(label: number, action?: A): Pick<Transition<Pair<S>>, 'name' | 'parameters'> {
     const { name = action?.type ?? '', parameters = [] } = this.sides.action(label) ?? {};
     return { name, parameters: parameters.map((p) => p.value) };
   }

@@ -36,7 +36,7 @@ export function fingerprintOf({ fpA, fpB }: State): string {
 }
 
 /** A step that can be taken, or that one side takes and the other does not. */
-export interface Move<T extends State> {
+export interface Transition<T extends State> {
   readonly name: string;
   /** Ids of the model's heap; none where the step has no counterpart in the specification. */
   readonly parameters: readonly number[];
@@ -54,7 +54,7 @@ export interface Machine<T extends State> {
   key(state: T): string;
   initial(): readonly T[];
   /** All steps from a state, in the order of Next, and always in the same order. */
-  moves(from: T): readonly Move<T>[];
+  transitions(from: T): readonly Transition<T>[];
   /** The location of an action's code, if it has any. */
   place(action: string): Place | undefined;
   /** The guards of the code of an action, with these parameters. */
@@ -129,7 +129,7 @@ export class SpecMachine implements Machine<State> {
     return distinct(found.map(({ state }) => state)).sort(byFingerprint);
   }
 
-  moves(from: State): readonly Move<State>[] {
+  transitions(from: State): readonly Transition<State>[] {
     loadState(this.program, from);
     const found = generated(this.program, () => this.program.next());
     return this.program.instances.flatMap(({ name, parameters }, instance) => {
@@ -208,22 +208,24 @@ export function placeAt(at: string): Guard['place'] {
 }
 
 /**
- * For each move, the message that it handles, as a value in the heap. It is undefined if the move
- * needs no message, or several.
+ * For each transition, the message that it handles, as a value in the heap. It is undefined if the
+ * transition needs no message, or several.
  */
 export function handledMessages(
   program: Program,
   from: State,
   network: number,
-  moves: readonly Move<State>[],
+  transitions: readonly Transition<State>[],
 ): readonly (number | undefined)[] {
   const { heap } = program.model;
   const messages = from.values[network];
-  const found: (number | undefined)[] = moves.map(() => undefined);
+  const found: (number | undefined)[] = transitions.map(() => undefined);
   if (messages === undefined || !heap.isSet(messages)) return found;
-  const instances = moves.map((move) => (move.to === undefined ? [] : instancesOf(program, move)));
+  const instances = transitions.map((transition) =>
+    transition.to === undefined ? [] : instancesOf(program, transition),
+  );
   const isEnabled = (i: number): boolean => {
-    const to = moves[i]?.to;
+    const to = transitions[i]?.to;
     return (
       to !== undefined &&
       (instances[i] ?? []).some((instance) => leadsTo(program, instance, from, to, network))
@@ -239,7 +241,7 @@ export function handledMessages(
     loadValues(program, values);
   };
   alone(undefined);
-  const open = new Set(moves.keys());
+  const open = new Set(transitions.keys());
   for (const i of [...open]) if (isEnabled(i)) open.delete(i);
   for (let n = 0; n < heap.size(messages) && open.size > 0; n++) {
     const message = heap.elem(messages, n);
@@ -253,7 +255,7 @@ export function handledMessages(
   return found;
 }
 
-function instancesOf(program: Program, { name, parameters }: Move<State>): readonly number[] {
+function instancesOf(program: Program, { name, parameters }: Transition<State>): readonly number[] {
   return program.instances.flatMap((instance, i) =>
     instance.name === name &&
     instance.parameters.length === parameters.length &&

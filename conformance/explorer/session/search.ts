@@ -120,7 +120,9 @@ function inExpression(error: TlaError, name: string, expression: string): Error 
         )
       : `The specification does not define ${unknown}`;
   const place = isInside && line > 0 ? ` (line ${line}, column ${loc.col})` : '';
-  const advice = hint === undefined || hint.includes(name) ? '' : `\nhint: ${hint}`;
+  // Other hints are about the configuration, which the expression is not part of.
+  const advice =
+    hint === undefined || unknown === undefined || hint.includes(name) ? '' : `\nhint: ${hint}`;
   return new Error(`${text.replace(/^the /, 'The ')}${place}${advice}`);
 }
 
@@ -166,7 +168,7 @@ export async function search<T extends State>(
     if (isWanted(reached.state)) return { steps: pathOf(reached).steps };
     if (seen.size > MAX_STATES || (at % PROGRESS_EVERY === 0 && !(await progress(seen.size))))
       return ending(false);
-    for (const [step, { to }] of machine.moves(reached.state).entries()) {
+    for (const [step, { to }] of machine.transitions(reached.state).entries()) {
       if (to === undefined) continue;
       const key = machine.key(to);
       if (seen.has(key)) continue;
@@ -284,6 +286,6 @@ function starts<T extends State>(machine: Machine<T>): readonly Reached<T>[] {
 
 function onwards<T extends State>(machine: Machine<T>, from: Reached<T>): readonly Reached<T>[] {
   return machine
-    .moves(from.state)
+    .transitions(from.state)
     .flatMap(({ to }, step) => (to === undefined ? [] : [{ state: to, from, step }]));
 }

@@ -46,9 +46,9 @@ import {
   isWithin,
   loadState,
   type Machine,
-  type Move,
   SpecGuards,
   type State,
+  type Transition,
   treeOf,
 } from './machine.ts';
 import { forbiddenBy, ruleOf } from './rules.ts';
@@ -57,7 +57,7 @@ import { type ModelFiles, predicateOf, recordedWay, search } from './search.ts';
 /** A cached state with its steps. */
 interface Known<T extends State> {
   readonly state: T;
-  readonly moves: readonly Move<T>[];
+  readonly transitions: readonly Transition<T>[];
   /** The state before; undefined for an initial one. */
   readonly before: T | undefined;
   /** The state before with the index of the step that led here. */
@@ -69,7 +69,7 @@ interface Known<T extends State> {
   readonly leftBoundsAt: View['leftBoundsAt'];
   /** A cache for the explanations of later failures. */
   scene?: Scene;
-  /** Set if the steps cannot be evaluated. `moves` is then empty. */
+  /** Set if the steps cannot be evaluated. `transitions` is then empty. */
   readonly error?: TlaError;
 }
 
@@ -81,7 +81,7 @@ const MAX_NAMED = 100;
 
 function pathStep(
   { values }: State,
-  { name, parameters, side, to, wanted }: Move<State>,
+  { name, parameters, side, to, wanted }: Transition<State>,
 ): PathStep {
   return {
     before: values,
@@ -160,13 +160,14 @@ export class OpenSession<T extends State> implements Session {
     if (call === undefined) return undefined;
 
     // If the specification was edited since the report, it may contradict the kind of difference.
-    const move = known.moves.find(
+    const transition = known.transitions.find(
       ({ side, name, parameters }) =>
         side !== 'code' && name === call.action && parameters.join() === call.values.join(),
     );
-    if (difference.kind === (move === undefined ? 'spec-only' : 'code-only')) return undefined;
-    if (move !== undefined)
-      return this.causes.ofReported(stepsTo(known), pathStep(known.state, move), difference);
+    if (difference.kind === (transition === undefined ? 'spec-only' : 'code-only'))
+      return undefined;
+    if (transition !== undefined)
+      return this.causes.ofReported(stepsTo(known), pathStep(known.state, transition), difference);
 
     const { values } = known.state;
     const step = { name: call.action, parameters: call.values, before: values, after: values };
@@ -200,9 +201,9 @@ export class OpenSession<T extends State> implements Session {
     const isInBounds = this.boundsFrom(this.at(path));
     let at = path;
     for (let i = 0; i < steps; i++) {
-      const { state, moves } = this.at(at);
+      const { state, transitions } = this.at(at);
       seen.add(machine.key(state));
-      const next = moves.flatMap(({ name, to }, step) =>
+      const next = transitions.flatMap(({ name, to }, step) =>
         to !== undefined && isInBounds(state, to) ? [{ name, step, key: machine.key(to) }] : [],
       );
       const chosen = random.step(next, {
@@ -281,7 +282,7 @@ export class OpenSession<T extends State> implements Session {
     let key = String(initial);
     let known = this.expanded(key, start, undefined);
     for (const [i, step] of steps.entries()) {
-      const to = known.moves[step]?.to;
+      const to = known.transitions[step]?.to;
       if (to === undefined)
         throw new Error(`The path is invalid: state ${i + 1} has no possible step ${step + 1}`);
       key = `${key}.${step}`;
@@ -293,9 +294,9 @@ export class OpenSession<T extends State> implements Session {
   private expanded(key: string, state: T, from: Known<T>['from']): Known<T> {
     let known = this.known.get(key);
     if (known === undefined) {
-      const moves = this.orError(() => this.machine.moves(state));
-      const move = from?.known.moves[from.step];
-      const last = from && move && pathStep(from.known.state, move);
+      const transitions = this.orError(() => this.machine.transitions(state));
+      const transition = from?.known.transitions[from.step];
+      const last = from && transition && pathStep(from.known.state, transition);
       const depth = from === undefined ? 0 : from.known.depth + 1;
       known = {
         state,
@@ -306,7 +307,9 @@ export class OpenSession<T extends State> implements Session {
         before: from?.known.state,
         from,
         last,
-        ...(moves instanceof TlaError ? { moves: [], error: moves } : { moves }),
+        ...(transitions instanceof TlaError
+          ? { transitions: [], error: transitions }
+          : { transitions }),
       };
       if (this.known.size >= REMEMBERED) this.known.clear();
       this.known.set(key, known);
@@ -329,7 +332,8 @@ export class OpenSession<T extends State> implements Session {
    */
   private ending(path: Path): Failure | undefined {
     const { about, machine } = this;
-    const inner = (from: T, move: Move<T>): Step['inner'] => this.causes.name(pathStep(from, move));
+    const inner = (from: T, transition: Transition<T>): Step['inner'] =>
+      this.causes.name(pathStep(from, transition));
     const found = this.orError(() =>
       endingOf({ about, machine, inner, at: (one) => this.at(one) }, path),
     );
@@ -371,17 +375,19 @@ export class OpenSession<T extends State> implements Session {
   }
 
   private cause(known: Known<T>, failure: Failure | undefined): Cause | undefined {
-    const { state, moves } = known;
-    const differing = differingIn(moves);
+    const { state, transitions } = known;
+    const differing = differingIn(transitions);
     // No single step causes a cycle.
     if (failure === undefined ? differing === undefined : failure.repeats === true)
       return undefined;
     const steps = stepsTo(known);
     if (failure !== undefined || differing === undefined) return this.causes.of(steps, failure);
     const { name, parameters } = differing;
-    const ofCode = moves.find(
-      (move) =>
-        move.side === 'code' && move.name === name && move.parameters.join() === parameters.join(),
+    const ofCode = transitions.find(
+      (transition) =>
+        transition.side === 'code' &&
+        transition.name === name &&
+        transition.parameters.join() === parameters.join(),
     );
     if (ofCode !== undefined)
       return ofCode.to && this.causes.of([...steps, pathStep(state, ofCode)], undefined);
@@ -421,7 +427,7 @@ export class OpenSession<T extends State> implements Session {
 
   private divergence(known: Known<T>, scene: Scene | undefined): Failure | undefined {
     const { from } = known;
-    if (from === undefined || from.known.moves[from.step]?.side !== 'code') return undefined;
+    if (from === undefined || from.known.transitions[from.step]?.side !== 'code') return undefined;
     const steps = this.steps(from.known, scene);
     const step = steps[from.step];
     if (step === undefined) return undefined;
@@ -445,8 +451,8 @@ export class OpenSession<T extends State> implements Session {
   private moment(known: Known<T>): Moment {
     const { state, from } = known;
     const { heap } = this.model;
-    const move = from?.known.moves[from.step];
-    const [actor] = move?.parameters ?? [];
+    const transition = from?.known.transitions[from.step];
+    const [actor] = transition?.parameters ?? [];
     const variable = (name: string): Value => {
       const id = state.values[this.about.variables.indexOf(name)];
       return id === undefined ? NOTHING : treeOf(heap, id);
@@ -466,7 +472,7 @@ export class OpenSession<T extends State> implements Session {
       get scene(): Scene {
         return draw();
       },
-      action: move?.name,
+      action: transition?.name,
       actor: actor === undefined ? undefined : heap.toText(actor),
       before: () => from && this.moment(from.known),
     };
@@ -494,13 +500,18 @@ export class OpenSession<T extends State> implements Session {
   }
 
   /** The effects of the steps that share their label with another one. */
-  private effects({ state, moves }: Known<T>): ReadonlyMap<Move<T>, string | undefined> {
+  private effects({
+    state,
+    transitions,
+  }: Known<T>): ReadonlyMap<Transition<T>, string | undefined> {
     const { heap } = this.model;
     const valuation = ({ values }: State): Valuation =>
       new Map(this.about.variables.map((name, i) => [name, treeOf(heap, values[i] ?? 0)]));
     const labels = groupBy(
-      moves.slice(0, MAX_NAMED).flatMap((move) => (move.to ? [{ move, to: move.to }] : [])),
-      ({ move }) => `${move.name} ${move.parameters.join()}`,
+      transitions
+        .slice(0, MAX_NAMED)
+        .flatMap((transition) => (transition.to ? [{ transition, to: transition.to }] : [])),
+      ({ transition }) => `${transition.name} ${transition.parameters.join()}`,
     );
     return new Map(
       [...labels.values()]
@@ -508,22 +519,22 @@ export class OpenSession<T extends State> implements Session {
         .flatMap((alike) => {
           const nexts = alike.map(({ to }) => valuation(to));
           const effects = effectsOf(valuation(state), nexts);
-          return alike.map(({ move }, n) => [move, effects[n]] as const);
+          return alike.map(({ transition }, n) => [transition, effects[n]] as const);
         }),
     );
   }
 
   private steps(known: Known<T>, scene: Scene | undefined): readonly Step[] {
-    const { state, moves, leftBoundsAt } = known;
+    const { state, transitions, leftBoundsAt } = known;
     const effects = once(() => this.effects(known));
     const { about, model, picture, machine } = this;
     const network = picture?.network === undefined ? -1 : about.variables.indexOf(picture.network);
     let messages: readonly (number | undefined)[] | undefined;
-    return moves.map((move, i): Step => {
-      const { name, parameters, side, difference } = move;
+    return transitions.map((transition, i): Step => {
+      const { name, parameters, side, difference } = transition;
       const inner =
         about.subject.kind === 'spec' && i < MAX_NAMED
-          ? this.causes.name(pathStep(state, move))
+          ? this.causes.name(pathStep(state, transition))
           : undefined;
       const texts = parameters.map((id) => model.heap.toText(id));
       // The first parameter is the process that acts.
@@ -538,7 +549,8 @@ export class OpenSession<T extends State> implements Session {
         difference,
         // Finding the messages costs more than the rest of a view, and a story seldom needs them.
         get message(): string | undefined {
-          messages ??= network < 0 ? [] : handledMessages(machine.program, state, network, moves);
+          messages ??=
+            network < 0 ? [] : handledMessages(machine.program, state, network, transitions);
           const message = messages[i];
           // An action without a process, such as losing messages, receives no message.
           const arrows =
@@ -548,10 +560,12 @@ export class OpenSession<T extends State> implements Session {
           return (arrows.find((arrow) => arrow.to === server) ?? arrows[0])?.id;
         },
         get effect(): string | undefined {
-          return effects().get(move);
+          return effects().get(transition);
         },
         leavesBounds:
-          leftBoundsAt === undefined && move.to !== undefined && this.isOutside(state, move.to),
+          leftBoundsAt === undefined &&
+          transition.to !== undefined &&
+          this.isOutside(state, transition.to),
         keepsMessage: picture?.keep.includes(name) ?? false,
         server,
       };

@@ -5,8 +5,14 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
-import type { TestContext } from 'vitest';
+import {
+  type Browser,
+  type BrowserContextOptions,
+  chromium,
+  type Locator,
+  type Page,
+} from 'playwright-core';
+import { expect, type TestContext } from 'vitest';
 import { run } from '../../../conformance/cli/run.ts';
 import { realChromium } from '../engines/real.ts';
 
@@ -49,7 +55,7 @@ export class Explorer {
     const context = await browser.newContext({ ...USUAL, ...options });
     // An open page keeps its worker and its memory.
     ctx.onTestFinished(() => context.close());
-    context.setDefaultTimeout(240_000);
+    context.setDefaultTimeout(Number(process.env.TMO ?? 240_000));
     const page = await context.newPage();
     page.on('pageerror', (error) => this.complaints.push(error.message));
     await page.goto(hash === undefined ? address : new URL(`/${hash}`, address).href);
@@ -110,6 +116,20 @@ export async function faultsOf(
     ...(passes.length > 10 ? [] : ['axe checked too little']),
     ...(scrollWidth === width ? [] : [`the page is ${scrollWidth} wide`]),
   ].map((fault) => `${width} ${colorScheme}: ${fault}`);
+}
+
+export const button = (page: Page, name: string): Locator =>
+  page.getByRole('button', { name, exact: true });
+
+/** Polls the timeline's counter, such as `3 of 10`. */
+export const position = (page: Page): ReturnType<typeof expect.poll<string | null>> =>
+  expect.poll(() => page.locator('.player .count').textContent());
+
+/** Starts a search, and opens its dialog first if needed. */
+export async function search(page: Page, expression: string): Promise<void> {
+  if ((await page.getByRole('dialog').count()) === 0) await button(page, 'Search').click();
+  await page.getByRole('textbox').fill(expression);
+  await page.locator('dialog .primary').click();
 }
 
 /** Drops files on the page, as the mouse would. */

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { mixOf } from '../../../conformance/clusters/simulation/mix.ts';
 import { Folder } from '../cli/support.ts';
 import { EVENTFUL, tracedRun } from '../runner/validate/traced-run.ts';
-import { drop, Explorer } from './browser.ts';
+import { button, drop, Explorer, position } from './browser.ts';
 
 const folder = new Folder();
 folder.write({
@@ -18,9 +18,6 @@ afterAll(async () => {
   folder.remove();
   expect(explorer.complaints).toEqual([]);
 });
-
-const position = (page: Page) => expect.poll(() => page.locator('.player .count').textContent());
-const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
 it.for(['basic-raft/small', 'basic-pull-raft/small', 'raft/replication', 'multi-paxos/small'])(
   'Play on the first state of %s starts a run that elects and commits',
@@ -66,7 +63,7 @@ it('on a phone screen, the server diagram stays visible after tapping the Walk a
   expect(await page.evaluate('scrollY')).toBe(0);
 });
 
-it('playing a guided tour shows each caption for a time that grows with its number of words', async (ctx) => {
+it('playing a guided story shows each caption for a time that grows with its number of words', async (ctx) => {
   const page = await explorer.open(ctx, '');
   await page.clock.install();
   await page.locator('a[href="#story/missing-term"]').click();

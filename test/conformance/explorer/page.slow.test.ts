@@ -185,10 +185,10 @@ describe('a failure', () => {
   });
 
   it('a differing step that has not been taken is called the next step, and has no number', async (ctx) => {
-    const tour = await explorer.open(ctx, '#story/figure-8');
-    await tour.getByRole('slider').fill('25');
-    await expect.poll(() => tour.url()).toContain('at=25');
-    const page = await explorer.open(ctx, new URL(tour.url()).hash.replace('&story=figure-8', ''));
+    const story = await explorer.open(ctx, '#story/figure-8');
+    await story.getByRole('slider').fill('25');
+    await expect.poll(() => story.url()).toContain('at=25');
+    const page = await explorer.open(ctx, new URL(story.url()).hash.replace('&story=figure-8', ''));
     expect(await page.locator('.cause').textContent()).toMatch(
       /^Likely cause, in the next step: AdvanceCommitIndex/,
     );
@@ -204,7 +204,7 @@ describe('a failure', () => {
     ]);
   });
 
-  it("a link to an older version of the guided tour of Raft's Figure 8 still shows the violation, without the tour's captions", async (ctx) => {
+  it("a link to an older version of the guided story of Raft's Figure 8 still shows the violation, without the story's captions", async (ctx) => {
     const steps = '0.0.0.0.0.3.1.3.4.5.6.5.4.0.0.1.3.6.7.6.0.0.9.10.11.9.11.1.7.8.9.14.16';
     const page = await explorer.open(ctx, `#raft/Figure8_bug/R16?path=${steps}&story=figure-8`);
     expect(await page.locator('.failure h2').textContent()).toBe(

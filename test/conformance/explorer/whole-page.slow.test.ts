@@ -12,7 +12,7 @@ const explorer = new Explorer(process.cwd());
 afterAll(() => explorer.close());
 
 describe('a story', () => {
-  it('every guided tour can be stepped through to its end, with a caption for each step', async (ctx) => {
+  it('every guided story can be stepped through to its end, with a caption for each step', async (ctx) => {
     const page = await explorer.open(ctx, '');
     const stories = await page
       .locator('.stories:not(.reports) a')

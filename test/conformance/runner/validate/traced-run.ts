@@ -9,13 +9,13 @@ export type Logs = ReadonlyMap<string, readonly string[]>;
 
 /** Runs three servers of a protocol under the faults of a seed. */
 export async function tracedRun(
-  options: Pick<RunOptions, 'protocol' | 'seed' | 'steps' | 'mix'>,
+  options: Pick<RunOptions, 'protocol' | 'seed' | 'steps' | 'mix'> & { readonly groups?: number },
 ): Promise<Logs> {
   const logs = new Map<string, string[]>();
   const { violation } = await simulate({
     ...options,
     nodes: 3,
-    groups: 1,
+    groups: options.groups ?? 1,
     // No trace specification allows a disk to revert to an older state, or leases to differ.
     without: ['old-folder', 'empty-folder', 'mixed-leases'],
     trace: (server, text) => {

@@ -1,13 +1,13 @@
-/** A tour's caption for the current state, and its buttons. */
+/** A story's caption for the current state, and its buttons. */
 import type { JSX } from 'preact';
 import type { Trail } from '../api/link.ts';
 import { keyOf, pathTo } from '../api/path.ts';
-import type { Chapter, Tour } from '../api/types.ts';
+import type { Chapter, GuidedStory } from '../api/types.ts';
 import { Icon } from './parts.tsx';
 import { START, type Travel } from './trail.ts';
 
 /** Whether the current state is on the chapter's path, and the user has not branched off. */
-export function isOnTour({ path: told }: Chapter, { path, at }: Trail): boolean {
+export function isOnChapter({ path: told }: Chapter, { path, at }: Trail): boolean {
   const last = told.steps.length;
   return (
     at <= last && keyOf(pathTo(path, at)) === keyOf(pathTo(told, at)) && path.steps.length >= last
@@ -22,7 +22,7 @@ export const firstCaptioned = ({ path, texts }: Chapter): number =>
   path.steps.length + 1 - texts.length;
 
 interface Props {
-  readonly tour: Tour;
+  readonly story: GuidedStory;
   readonly isCure: boolean;
   readonly travel: Travel;
   /** Whether all panels are shown. */
@@ -30,41 +30,41 @@ interface Props {
   onAll(all: boolean): void;
 }
 
-export function TourBanner({
-  tour,
+export function GuidedBanner({
+  story,
   isCure,
   travel: { trail, seek, go },
   all,
   onAll,
 }: Props): JSX.Element {
-  const chapter = isCure ? tour.cure : tour;
+  const chapter = isCure ? story.cure : story;
   const { at } = trail;
   const last = chapter.path.steps.length;
-  const isOnIt = isOnTour(chapter, trail);
+  const isOnIt = isOnChapter(chapter, trail);
   const first = firstCaptioned(chapter);
-  const number = isCure ? tour.texts.length + at - first + 1 : at + 1;
+  const number = isCure ? story.texts.length + at - first + 1 : at + 1;
   const isEnd = isCure && at === last;
   const open = (part: 'cure' | 'end'): void =>
-    location.replace(`#story/${encodeURIComponent(tour.id)}/${part}`);
+    location.replace(`#story/${encodeURIComponent(story.id)}/${part}`);
   const back = (): void => (isCure && at <= first ? open('end') : seek(at - 1));
   const next = (): void => (!isCure && at === last ? open('cure') : seek(at + 1));
   return (
-    <section class="story" data-cure={isCure} aria-label={`Guided tour: ${tour.title}`}>
+    <section class="story" data-cure={isCure} aria-label={`Story: ${story.title}`}>
       <h2>
-        {tour.title}
+        {story.title}
         {isCure && ': the fix'}{' '}
         <span class="count">
-          {isOnIt && at >= first && `${number} of ${tour.texts.length + tour.cure.texts.length}`}
+          {isOnIt && at >= first && `${number} of ${story.texts.length + story.cure.texts.length}`}
         </span>
       </h2>
       <p aria-live="polite">
         {isOnIt
           ? (chapter.texts[at - first] ?? 'These steps are the same as before the fix.')
-          : 'You have left the tour by taking a different step.'}
+          : 'You have left the story by taking a different step.'}
       </p>
       {isOnIt && isEnd && (
         <p class="rule">
-          The rule that prevents the failure: <code class="decides">{tour.cure.rule.text}</code>
+          The rule that prevents the failure: <code class="decides">{story.cure.rule.text}</code>
         </p>
       )}
       <div class="buttons">
@@ -74,7 +74,7 @@ export function TourBanner({
             class="primary"
             onClick={() => go({ ...START, path: chapter.path })}
           >
-            Back to the tour
+            Back to the story
           </button>
         )}
         {isOnIt && (

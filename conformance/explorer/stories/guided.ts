@@ -1,21 +1,21 @@
 /** The guided counterexamples, and what saves a protocol from each. */
-import type { Cure, Tour } from '../api/types.ts';
+import type { Cure, GuidedStory } from '../api/types.ts';
 
 /**
- * A tour as it is written down: a text for the initial state, and then for each step which one it
+ * A story as it is written down: a text for the initial state, and then for each step which one it
  * is and what is said after it.
  */
-interface Written extends Omit<Tour, 'path' | 'texts' | 'cure'> {
+interface Written extends Omit<GuidedStory, 'path' | 'texts' | 'cure'> {
   readonly begin: string;
   /**
    * The step is the number of one in the list of the state before it. What it leads to is computed
-   * when the tour is told.
+   * when the story is told.
    */
   readonly then: readonly (readonly [step: number, text: string])[];
   readonly cure: Omit<Cure, 'path'> & { readonly steps: readonly number[] };
 }
 
-function tour({ begin, then, cure: { steps, ...cure }, ...rest }: Written): Tour {
+function guided({ begin, then, cure: { steps, ...cure }, ...rest }: Written): GuidedStory {
   return {
     ...rest,
     path: { initial: 0, steps: then.map(([step]) => step) },
@@ -25,7 +25,7 @@ function tour({ begin, then, cure: { steps, ...cure }, ...rest }: Written): Tour
 }
 
 /** Two proposers that outbid each other without end. */
-const duel: Tour = tour({
+const duel: GuidedStory = guided({
   id: 'duel',
   title: 'Duelling proposers',
   summary:
@@ -89,7 +89,7 @@ const duel: Tour = tour({
 });
 
 /** Figure 8 of the Raft paper, with three servers. */
-const figure8: Tour = tour({
+const figure8: GuidedStory = guided({
   id: 'figure-8',
   title: 'Figure 8',
   summary:
@@ -164,7 +164,7 @@ const figure8: Tour = tour({
 });
 
 /** Why a transaction needs two syncs: one for the data, one for the page that points to them. */
-const missingSync: Tour = tour({
+const missingSync: GuidedStory = guided({
   id: 'missing-sync',
   title: 'The missing sync',
   summary:
@@ -197,7 +197,7 @@ const missingSync: Tour = tour({
 });
 
 /** The bug that MongoDB's replication protocol had (SERVER-22136). */
-const missingTerm: Tour = tour({
+const missingTerm: GuidedStory = guided({
   id: 'missing-term',
   title: 'The missing term',
   summary:
@@ -253,7 +253,7 @@ const missingTerm: Tour = tour({
 });
 
 /** Why a leader asks whether it still leads before it answers a read. */
-const staleRead: Tour = tour({
+const staleRead: GuidedStory = guided({
   id: 'stale-read',
   title: 'The stale read',
   summary:
@@ -308,13 +308,19 @@ const staleRead: Tour = tour({
   },
 });
 
-export const tours: readonly Tour[] = [missingTerm, figure8, duel, missingSync, staleRead];
+export const guidedStories: readonly GuidedStory[] = [
+  missingTerm,
+  figure8,
+  duel,
+  missingSync,
+  staleRead,
+];
 
 /**
  * The animation on the start page: a leader replicates, is replaced, and has an entry that the next
- * leader lacks. The numbers are step indexes, as in the tours.
+ * leader lacks. The numbers are step indexes, as in the stories.
  */
-export const running: Pick<Tour, 'subject' | 'path'> = {
+export const running: Pick<GuidedStory, 'subject' | 'path'> = {
   subject: { kind: 'model', protocol: 'raft', model: 'replication' },
   path: {
     initial: 0,

@@ -1,4 +1,4 @@
-/** Each tour is a valid behaviour with the stated ending, and its captions match its states. */
+/** Each story is a valid behaviour with the stated ending, and its captions match its states. */
 import { describe, expect, it } from 'vitest';
 import type { View } from '../../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
@@ -41,9 +41,9 @@ const HEADLINES: Readonly<Record<string, string>> = {
   'stale-read': 'Stale read: s1 answered v1, but v2 was already committed',
 };
 
-describe('tours', () => {
-  it('the explorer offers five guided tours in a fixed order', () => {
-    expect(library.tours.map((s) => s.id)).toEqual([
+describe('stories', () => {
+  it('the explorer offers five guided stories in a fixed order', () => {
+    expect(library.guidedStories.map((s) => s.id)).toEqual([
       'missing-term',
       'figure-8',
       'duel',
@@ -52,8 +52,8 @@ describe('tours', () => {
     ]);
   });
 
-  it.each(library.tours.map((s) => [s.id, s] as const))(
-    'the last step of the guided tour "%s" shows the failure that the tour is about',
+  it.each(library.guidedStories.map((s) => [s.id, s] as const))(
+    'the last step of the guided story "%s" shows the failure that the story is about',
     async (id, { subject, path, texts }) => {
       const session = await library.open(subject);
       const views = await Promise.all(
@@ -82,8 +82,8 @@ describe('tours', () => {
     },
   );
 
-  it.each(library.tours.map((s) => [s.id, s.cure] as const))(
-    'the guided tour "%s" violates no property when it is replayed with its bug fixed',
+  it.each(library.guidedStories.map((s) => [s.id, s.cure] as const))(
+    'the guided story "%s" violates no property when it is replayed with its bug fixed',
     async (id, { subject, path, texts, rule }) => {
       const session = await library.open(subject);
       const views = await Promise.all(
@@ -131,10 +131,10 @@ describe('tours', () => {
     ]);
   });
 
-  it('the guided tour of two Paxos proposers that keep outbidding each other ends in a loop of six steps', async () => {
-    const tour = library.tours.find((s) => s.id === 'duel');
-    if (tour === undefined) return expect.unreachable();
-    const { failure } = await (await library.open(tour.subject)).view(tour.path);
+  it('the guided story of two Paxos proposers that keep outbidding each other ends in a loop of six steps', async () => {
+    const story = library.guidedStories.find((s) => s.id === 'duel');
+    if (story === undefined) return expect.unreachable();
+    const { failure } = await (await library.open(story.subject)).view(story.path);
     expect(failure?.loop?.map(({ actor, text }) => `${actor} ${text}`)).toEqual([
       'Acceptors promise ballot n+1 to p2',
       'p1 proposes v1 in ballot n: rejected as too low',
@@ -145,13 +145,13 @@ describe('tours', () => {
     ]);
   });
 
-  it("the guided tour of Raft's Figure 8 points out the step where the buggy code commits an entry of an old term", async () => {
-    const tour = library.tours.find((s) => s.id === 'figure-8');
-    if (tour === undefined) return expect.unreachable();
-    const session = await library.open(tour.subject);
-    const at = tour.texts.findIndex((text) => text.includes('This is the bug'));
-    const before = await session.view({ ...tour.path, steps: tour.path.steps.slice(0, at - 1) });
-    const after = await session.view({ ...tour.path, steps: tour.path.steps.slice(0, at) });
+  it("the guided story of Raft's Figure 8 points out the step where the buggy code commits an entry of an old term", async () => {
+    const story = library.guidedStories.find((s) => s.id === 'figure-8');
+    if (story === undefined) return expect.unreachable();
+    const session = await library.open(story.subject);
+    const at = story.texts.findIndex((text) => text.includes('This is the bug'));
+    const before = await session.view({ ...story.path, steps: story.path.steps.slice(0, at - 1) });
+    const after = await session.view({ ...story.path, steps: story.path.steps.slice(0, at) });
     expect(after.failure).toMatchObject({
       diverges: true,
       sentence: 'The code lets s1 commit the entry v1, which the specification does not allow',
