@@ -26,6 +26,9 @@ function changedParts(name: string, before: Value | undefined, after: Value): re
 
 /** The innermost fields of a value. */
 function fieldsOf(name: string, value: Value): readonly Part[] {
+  // Lists that begin alike would look the same once they are cut.
+  if (itemsOf(value).length > 1 && `${name} ${plainText(value)}`.length > MAX_TEXT)
+    return [[name, `(${itemsOf(value).length} items)`]];
   return value.kind === 'record'
     ? value.fields.flatMap(([field, inner]) => fieldsOf(field, inner))
     : [[name, plainText(value)]];

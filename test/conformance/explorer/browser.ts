@@ -55,7 +55,7 @@ export class Explorer {
     const context = await browser.newContext({ ...USUAL, ...options });
     // An open page keeps its worker and its memory.
     ctx.onTestFinished(() => context.close());
-    context.setDefaultTimeout(Number(process.env.TMO ?? 240_000));
+    context.setDefaultTimeout(240_000);
     const page = await context.newPage();
     page.on('pageerror', (error) => this.complaints.push(error.message));
     await page.goto(hash === undefined ? address : new URL(`/${hash}`, address).href);

@@ -43,7 +43,6 @@ it('steps with the same action and parameters have different labels', async (ctx
   const buttons = page.getByRole('button', { name: /^take AppendEntries s1, s2/ });
   await buttons.first().waitFor();
   const labels = await buttons.allTextContents();
-  console.log(labels);
   expect(labels.length).toBeGreaterThan(1);
   expect(new Set(labels).size).toBe(labels.length);
   expect(labels.filter((label) => !label.includes('entries'))).toEqual([]);
