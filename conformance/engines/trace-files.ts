@@ -42,7 +42,7 @@ export interface TraceInFile {
  * @example
  * // In this trace, count is 0, 3 and 2.
  * for (const { trace } of readTraces('good.itf.json').traces)
- *   console.log(trace.plain().states.length); // => 3
+ *   console.log(trace.plain?.().states.length); // => 3
  */
 export function readTraces(
   paths: string | URL | readonly (string | URL)[],
