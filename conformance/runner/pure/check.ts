@@ -90,6 +90,8 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     if (steps.length === 1 && covers.length > 1)
       for (const i of covers) experience.noteTaken(this.sides.nameOf(first[i]?.label ?? -1), kind);
 
+    this.noteGuess(from, action, explanation);
+
     // A loss may look like a step by which the receiver drops the message.
     const isOwnStep =
       cause === 'event' ||
@@ -97,14 +99,25 @@ export class InferringCheck extends PairCheck<unknown, Input> {
         all.every((one) => one.action[FACTS].cause === 'fault' || !isSameState(one, successor)));
     if (!isOwnStep || (steps.length === 1 && covers.length > 1)) return;
 
-    const [only] = steps;
-    const isGuess = cause === 'event' && !explainer.demandsOf(action[FACTS]).isCall;
-    if (isGuess && only !== undefined && steps.length === 1)
-      experience.noteGuess(action.type, this.sides.nameOf(only.label));
-
     const further = steps.length > 1 ? furtherSteps(steps, explainer.demandsOf(action[FACTS])) : [];
     for (const step of steps)
       if (!further.includes(step)) experience.asked.add(this.sides.nameOf(step.label));
+  }
+
+  private noteGuess(from: Pair<unknown>, input: Input, { steps, covers }: Explanation): void {
+    const { sides } = this;
+    const { cause } = input[FACTS];
+    // All steps of a message count as further steps if there are several.
+    if (cause !== 'event' && (cause !== 'message' || steps.length > 1)) return;
+    if (sides.explainer.demandsOf(input[FACTS]).isCall) return;
+
+    const all = sides.graph.stepsFrom(from);
+    // `isUnasked` judges the further steps.
+    const first = steps.length === 1 ? covers.map((i) => all[i]) : steps.slice(0, 1);
+    const [name, ...others] = new Set(first.map((step) => sides.nameOf(step?.label ?? STUTTER)));
+    // If several actions have this effect, nothing tells which one was meant.
+    if (name !== undefined && others.length === 0)
+      sides.experience.noteGuess(input.type, name, cause === 'event' && steps.length === 1);
   }
 
   private isAllowed(from: Pair<unknown>, successor: Taken, explanation: Explanation): boolean {

@@ -7,7 +7,7 @@ import { STUTTER } from '../compare/labels.ts';
 import type { Pair } from '../compare/paired-states.ts';
 import type { Mismatch } from '../compare/sides.ts';
 import { stateDifferences } from '../report/diff.ts';
-import { type Explanation, furtherSteps } from './explainer.ts';
+import { type Explanation, furtherSteps, NAMING_ADVICE } from './explainer.ts';
 import { likeliestEvent, likeliestSteps } from './guesses.ts';
 import type { Inferring, Taken } from './inferring.ts';
 import { lastRead } from './last-read.ts';
@@ -15,6 +15,22 @@ import { FACTS, type Input } from './system.ts';
 
 /** @returns undefined if the report is the same as for any other binding */
 export function describeMismatch(
+  sides: Inferring,
+  from: Pair<unknown>,
+  m: Mismatch<unknown, Input>,
+  before: Pair<unknown> | undefined,
+): Described | undefined {
+  const found = described(sides, from, m, before);
+  const { name } = sides.program.model.next ?? {};
+  // The guesses cannot tell apart the steps that share this name.
+  const isVague = found?.step?.action?.name === name && sides.instanceOfLabel.length > 1;
+  if (found === undefined || !isVague) return found;
+
+  const note = `this guess may be wrong, because parts of ${name} have no name. ${NAMING_ADVICE}`;
+  return { ...found, notes: [...(found.notes ?? []), note] };
+}
+
+function described(
   sides: Inferring,
   from: Pair<unknown>,
   m: Mismatch<unknown, Input>,
@@ -42,11 +58,15 @@ type OfStep = Omit<Described, 'kind' | 'code'>;
 function unexplained(sides: Inferring, from: Pair<unknown>, successor: Taken): OfStep {
   const { action: input, values } = successor;
   const event = sides.actionText(input);
-  const { taken, label } = likeliestSteps(sides, from, successor);
+  const { mustBeSilent } = sides.explainer.demandsOf(input[FACTS]);
+  const { taken = [], label } = mustBeSilent ? {} : likeliestSteps(sides, from, successor);
   const action = label === undefined ? undefined : sides.action(label);
   const source = { spec: actionLocation(sides, label ?? STUTTER), action: input.type };
   if (label === undefined) {
-    const message = `no step of the specification fits when ${whenText(sides, input)}`;
+    const fault = mustBeSilent
+      ? 'the binding allows no step, but a variable changes'
+      : 'no step of the specification fits';
+    const message = `${fault} when ${whenText(sides, input)}`;
     return { message, step: { label: event, action }, spec: [], source };
   }
 

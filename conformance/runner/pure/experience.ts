@@ -17,8 +17,12 @@ export class Experience {
   isOneToOne = true;
   /** True once an event has taken a step that nothing has named. */
   isGuessed = false;
-  /** For each type of the code's own events, the actions that it was inferred to take first. */
+  /** For each type of the code's own events, the actions that it was inferred to take alone. */
   private readonly guessed: Map<string, Set<string>> = new Map();
+  /** The same for messages, and for events with several steps. The verdict does not list these. */
+  private readonly otherGuesses: Map<string, Set<string>> = new Map();
+  /** The type of the event that names an action, by the action's name in lower case. */
+  private readonly owners: Map<string, string> = new Map();
   private readonly alone: Map<string, Set<unknown>> = new Map();
   private readonly offered: Set<string> = new Set();
 
@@ -32,7 +36,11 @@ export class Experience {
     if (this.offered.has(kind)) return;
     this.offered.add(kind);
     for (const { type } of steps ?? []) this.asked.add(type);
-    if (steps === undefined && cause === 'event') this.asked.add(typeOf(event, ''));
+    if (cause !== 'event') return;
+
+    const own = typeOf(event, '');
+    if (steps === undefined) this.asked.add(own);
+    for (const { type } of steps ?? [{ type: own }]) this.owners.set(type.toLowerCase(), own);
   }
 
   /** False if such an event has taken this step alone before, so that there is nothing to note. */
@@ -45,8 +53,9 @@ export class Experience {
     getOrCompute(this.takers, name, () => new Set()).add(kindOfEvent);
   }
 
-  noteGuess(type: string, name: string): void {
-    getOrCompute(this.guessed, type, () => new Set()).add(name);
+  noteGuess(type: string, name: string, isListed: boolean): void {
+    const guessed = isListed ? this.guessed : this.otherGuesses;
+    getOrCompute(guessed, type, () => new Set()).add(name);
   }
 
   get meanings(): readonly string[] {
@@ -54,16 +63,22 @@ export class Experience {
   }
 
   /**
-   * An event that does its own job in one state, and the job of another event in another, is what
-   * a misplaced branch looks like.
+   * An event or a message that does the job of another event is what a misplaced branch looks like.
+   * An event that names the action owns it. Otherwise an event owns it if it takes nothing else,
+   * whereas the suspect has another job too.
    */
   get ambiguities(): readonly (readonly [action: string, text: string])[] {
-    const all = [...this.guessed];
-    return all.flatMap(([type, names]) =>
-      [...(names.size > 1 ? names : [])].flatMap((name) => {
-        const [other] = all.find(([, own]) => own.size === 1 && own.has(name)) ?? [];
+    const events = [...this.guessed];
+    const onlyTaker = (name: string): string | undefined =>
+      events.find(([, own]) => own.size === 1 && own.has(name))?.[0];
+    return [...events, ...this.otherGuesses].flatMap(([type, names]) =>
+      [...names].flatMap((name) => {
+        if (name.toLowerCase() === type.toLowerCase()) return [];
+
+        const other =
+          this.owners.get(name.toLowerCase()) ?? (names.size > 1 ? onlyTaker(name) : undefined);
         const text = `that ${type} is meant to take ${name} too, as ${other} does. To check that, name its steps with \`steps\``;
-        return other === undefined ? [] : [[name, text] as const];
+        return other === undefined || other === type ? [] : [[name, text] as const];
       }),
     );
   }

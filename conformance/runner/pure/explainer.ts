@@ -8,6 +8,7 @@
  * Tests: test/conformance/runner/pure/inference.test.ts.
  */
 import {
+  type ActionInstance,
   type ActionLabel,
   elementsOf,
   type Heap,
@@ -18,6 +19,7 @@ import {
   TlaError,
 } from '../../checker/index.ts';
 import { attempt, getOrCompute } from '../../support/index.ts';
+import { calls } from '../adapters/model/names.ts';
 import { isSameState } from '../compare/collector.ts';
 import type { Labels } from '../compare/labels.ts';
 import { fits } from '../compare/matcher.ts';
@@ -36,6 +38,9 @@ export const OMITTED = -1;
 const MAX_STEPS = 8;
 const MAX_STATES = 2000;
 
+export const NAMING_ADVICE: string =
+  'Give each such part its own definition, as in `Receive(n) == \\E m \\in msgs : Handle(n, m)`';
+
 export interface Explanation {
   readonly steps: readonly SpecEdge[];
   /** The positions of the first state's steps that the code takes with this one. */
@@ -50,6 +55,8 @@ export interface Demands {
   readonly patterns: readonly Pattern[];
   /** True if the event or the binding names their actions. */
   readonly isCall: boolean;
+  /** True if the binding names an empty list of steps. */
+  readonly mustBeSilent?: boolean;
 }
 
 const SILENT: Explanation = { steps: [], covers: [] };
@@ -73,6 +80,7 @@ export class Explainer {
   private readonly graph: SpecGraph;
   private readonly model: Model;
   private readonly heap: Heap;
+  private readonly instances: readonly ActionInstance[];
   private readonly actions: readonly ActionLabel[];
   /** The fields that have the name of any parameter. */
   private readonly parameters: ReadonlySet<string>;
@@ -83,6 +91,7 @@ export class Explainer {
     this.graph = graph;
     this.model = labels.program.model;
     this.heap = this.model.heap;
+    this.instances = labels.program.instances;
     this.actions = labels.instanceOfLabel.flatMap((_, label) => labels.action(label) ?? []);
     this.parameters = new Set(
       this.actions.flatMap(({ parameters }) => parameters.map(({ name }) => fieldName(name))),
@@ -103,6 +112,7 @@ export class Explainer {
         return {
           patterns: steps.map((step) => this.patternOfStep(step)),
           isCall: steps.length > 0,
+          mustBeSilent: steps.length === 0,
         };
 
       const fields = isObject(event) ? event : { type: event };
@@ -114,11 +124,21 @@ export class Explainer {
   private patternOfStep(step: Step): Pattern {
     const names = this.actions.map(({ name }) => name);
     if (names.includes(step.type)) return this.patternOf(step.type, step);
-    // Another model may have the action.
-    if (this.model.module.lookup(step.type) !== undefined) return new Set();
-    throw new TlaError(
-      'config',
-      `steps names ${step.type}, which is no action of the specification${suggestion(String(step.type), names)}`,
+    return getOrCompute(this.patterns, step.type, () => {
+      const why = this.whyNoAction(step.type, names);
+      if (why !== undefined) throw new TlaError('config', `steps names ${step.type}, ${why}`);
+      return new Set();
+    });
+  }
+
+  /** @returns undefined if this model does not use the definition, because another model may */
+  private whyNoAction(name: string, names: readonly string[]): string | undefined {
+    if (this.model.module.lookup(name) === undefined)
+      return `which is no action of the specification${suggestion(String(name), names)}`;
+    const outer = this.instances.find((instance) => calls([instance], name));
+    return (
+      outer &&
+      `but its steps are called ${outer.name}. ${name} is used under a condition, or with a value that depends on the state. ${NAMING_ADVICE}`
     );
   }
 
@@ -144,9 +164,13 @@ export class Explainer {
   }
 
   /** An explanation with at most one step. It covers all steps that have the same effect. */
-  single(from: SpecNode, target: Target, { patterns }: Demands): Explanation | undefined {
+  single(
+    from: SpecNode,
+    target: Target,
+    { patterns, mustBeSilent }: Demands,
+  ): Explanation | undefined {
     if (isAt(from, target)) return SILENT;
-    if (patterns.length > 1) return undefined;
+    if (patterns.length > 1 || mustBeSilent) return undefined;
 
     const [pattern] = patterns;
     const all = this.graph.stepsFrom(from);
@@ -165,6 +189,8 @@ export class Explainer {
     demands: Demands,
     onState: ((node: SpecNode) => void) | undefined,
   ): Explanation | undefined {
+    if (demands.mustBeSilent) return undefined;
+
     const isDirect = ({ values }: SpecNode): boolean =>
       target.every(
         (end, v) =>

@@ -62,7 +62,10 @@ type Reading<T extends Types, S, Omitted> = {
 export type ReducerOptions<T extends Types, S, E, Omitted> = Common<Omitted> & {
   /** @param first an initial state of the specification, which matters only if it has several */
   init(constants: T['constants'], first: T['state']): S;
-  /** Names the steps that an event must take, unless it is silent. Lockstep infers the others. */
+  /**
+   * Names the steps that an event must take, unless it is silent. An empty list demands that it is
+   * silent, and `undefined` leaves its steps to inference.
+   */
   steps?(event: E): readonly Step[] | undefined;
 } & Code<T, S, E> &
   Reading<T, NoInfer<S>, NoInfer<Omitted>>;
@@ -85,7 +88,10 @@ export interface NodeCode<Id, S, E, Sent, Received, First, Got = E, Own = E> {
   receive?(message: Received, id: Id): Got | readonly Got[] | undefined;
   /** The state after a crash, made from what the node keeps on disk. */
   restart?(state: S, id: Id): NoInfer<S>;
-  /** Names the steps that an event must take, unless it is silent. Lockstep infers the others. */
+  /**
+   * Names the steps that an event must take, unless it is silent. An empty list demands that it is
+   * silent, and `undefined` leaves its steps to inference.
+   */
   steps?(event: E, id: Id): readonly Step[] | undefined;
 }
 

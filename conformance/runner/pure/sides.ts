@@ -377,7 +377,14 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     const patterns = demands.patterns.map((one) => [...one].join());
     // A long way round would explain almost any order.
     const isDirect = input[FACTS].cause === 'overtaking';
-    const name = JSON.stringify([from.fpA, from.fpB, target, patterns, isDirect]);
+    const name = JSON.stringify([
+      from.fpA,
+      from.fpB,
+      target,
+      patterns,
+      demands.mustBeSilent,
+      isDirect,
+    ]);
     if (longer.has(name)) return longer.get(name);
 
     const learn = ({ values }: SpecNode): void => this.plain.learn(values);

@@ -111,6 +111,7 @@ export function isOverEmptySet(instance: ActionInstance | undefined): boolean {
   return instance?.root !== instance?.x;
 }
 
-function calls(instances: readonly ActionInstance[], name: string): boolean {
+/** True if an instance uses the definition, at any depth. */
+export function calls(instances: readonly ActionInstance[], name: string): boolean {
   return [...calledDefinitions(instances.map(({ x }) => x))].some((op) => op.name === name);
 }
