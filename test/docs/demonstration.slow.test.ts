@@ -131,7 +131,8 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
 
 test("the README's reducer passes, and fails after the change that the README suggests", async (ctx) => {
   const { files } = pageCommands(readme);
-  const [passing, failing] = [new Folder(), new Folder()];
+  const passing = new Folder();
+  const failing = new Folder();
   for (const folder of [passing, failing]) {
     ctx.onTestFinished(() => folder.remove());
     folder.write(files);

@@ -120,12 +120,18 @@ function notesOn(
     return [`this takes ${steps.length} steps, but the relation \`identical\` demands exactly one`];
 
   const { experience, explainer, departures } = sides;
-  const name = furtherSteps(steps, explainer.demandsOf(action[FACTS]))
+  const demands = explainer.demandsOf(action[FACTS]);
+  const further = furtherSteps(steps, demands);
+  const name = further
     .map(({ label }) => sides.nameOf(label))
     .find((one) => experience.asked.has(one) && !departures.isAccepted('unasked', one));
+  // Other steps that must first enable the named one are what a missing guard looks like.
+  const isPrepared = demands.isCall && further[0] === steps[0];
   return [
     `this has the effect of ${claim.text}, but ${name} has an event of its own`,
-    departures.advice('unasked', name ?? ''),
+    isPrepared
+      ? 'if the event is meant to take all these steps, name them with `steps`'
+      : departures.advice('unasked', name ?? ''),
   ];
 }
 

@@ -65,6 +65,7 @@ test("the tutorial's commands print its outputs, its tests pass, and its bug is 
 
   edit(project, 'lock.ts', /Delete `(.*?)` from/.exec(tutorial)?.[1] ?? 'no bug', '');
   const printed = [...outputs, node([...LOCKSTEP, 'conform', 'binding.ts'], 20)].join('');
+  expect(printed, 'the report does not offer to accept the bug').not.toContain('unasked');
   const shown = blocksOf(tutorial).filter(({ language }) => language === 'text');
   expect(shown).toHaveLength(3);
   for (const part of shown.flatMap(({ text }) => text.split(/^\.\.\.$/m)))
