@@ -23,7 +23,7 @@ import ts from 'typescript';
 import { resolvePreviews } from '../conformance/explorer/open/previews-node.ts';
 import { hostedExplorer } from '../conformance/runner/project/settings.ts';
 import { allCoverage } from './models/features/index.ts';
-import { GENERATED, siteBase } from './site/pages.ts';
+import { GENERATED, SOURCES, siteBase } from './site/pages.ts';
 import { writeSources } from './site/source.ts';
 import { generatedPages } from './site-pages.ts';
 
@@ -135,13 +135,7 @@ async function main(command: string): Promise<void> {
   await writeGenerated();
   rmSync(apart, { recursive: true, force: true });
   mkdirSync(apart, { recursive: true });
-  const files = writeSources(root, `${apart}/source`, base, [
-    'spec',
-    'src',
-    'conformance',
-    'docs/deploy',
-    'docs/examples',
-  ]);
+  const files = writeSources(root, `${apart}/source`, base, SOURCES);
   console.log(`${files} pages of sources`);
   run(
     'node_modules/.bin/typedoc',

@@ -49,6 +49,16 @@ export function slug(heading: string): string {
     .replaceAll(' ', '-');
 }
 
+/** The files and folders that the site shows as source. */
+export const SOURCES: readonly string[] = [
+  'spec',
+  'src',
+  'conformance',
+  'docs/deploy',
+  'docs/examples',
+  'action.yml',
+];
+
 export interface SiteLink {
   readonly href: string;
   /**
@@ -61,7 +71,7 @@ export interface SiteLink {
 /** Documents link to the explorer that `lockstep explore` serves. The site has its own copy. */
 const LOCAL_EXPLORER = 'http://localhost:4747/';
 
-/** Rewrites a document's link for the site. Throws if the target does not exist. */
+/** Rewrites a document's link for the site. Throws if the site lacks the target. */
 export function siteLink(root: string, document: string, href: string): SiteLink {
   if (href.startsWith(LOCAL_EXPLORER))
     return { href: href.replace(LOCAL_EXPLORER, '/explorer/index.html'), apart: true };
@@ -73,6 +83,8 @@ export function siteLink(root: string, document: string, href: string): SiteLink
   const found = statSync(join(root, target), { throwIfNoEntry: false });
   if (found === undefined) throw new Error(`${document}: ${href} is not there`);
   if (page !== undefined) return { href: `/${page}${hash}`, apart: false };
+  if (!SOURCES.some((source) => `${target}/`.startsWith(`${source}/`)))
+    throw new Error(`${document}: ${href} is not on the site`);
   return {
     href: `/source/${target}${found.isDirectory() ? '/index' : ''}.html${hash}`,
     apart: true,

@@ -3,7 +3,7 @@
  * that the site was built from. The pages are static HTML, in which `#L12` highlights a line
  * without a script.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
 /** Only comments, strings and keywords are highlighted. */
@@ -67,14 +67,14 @@ export function sourcePage(base: string, path: string, text: string): string {
 }
 
 /**
- * Writes the pages of all files in some folders, and a list for each folder.
+ * Writes the pages of some files and of all files in some folders, and a list for each folder.
  * @returns how many files
  */
 export function writeSources(
   root: string,
   out: string,
   base: string,
-  folders: readonly string[],
+  paths: readonly string[],
 ): number {
   let files = 0;
   const write = (path: string, html: string): void => {
@@ -90,16 +90,16 @@ export function writeSources(
       return `<li><a href="${target}">${entry.name}${entry.isDirectory() ? '/' : ''}</a></li>`;
     });
     write(`${path}/index.html`, page(base, path, `<ul>${items.join('')}</ul>`));
-    for (const entry of entries) {
-      const inside = `${path}/${entry.name}`;
-      if (entry.isDirectory()) {
-        folder(inside);
-        continue;
-      }
-      write(`${inside}.html`, sourcePage(base, inside, readFileSync(join(root, inside), 'utf8')));
-      files += 1;
-    }
+    for (const entry of entries) visit(`${path}/${entry.name}`);
   };
-  for (const path of folders) folder(path);
+  const visit = (path: string): void => {
+    if (statSync(join(root, path)).isDirectory()) {
+      folder(path);
+      return;
+    }
+    write(`${path}.html`, sourcePage(base, path, readFileSync(join(root, path), 'utf8')));
+    files += 1;
+  };
+  for (const path of paths) visit(path);
   return files;
 }

@@ -55,6 +55,12 @@ describe('siteLink', () => {
       'README.md: docs/no.md is not there',
     );
   });
+
+  it('building the docs site fails on a link to a file that the site does not show', () => {
+    expect(() => siteLink(root, 'README.md', 'scripts/site.ts')).toThrow(
+      'README.md: scripts/site.ts is not on the site',
+    );
+  });
 });
 
 describe('sourcePage', () => {
