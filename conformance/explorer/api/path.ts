@@ -4,7 +4,7 @@ import type { Path, Step, View } from './types.ts';
 
 export type Call = Pick<Step, 'action' | 'parameters'>;
 
-/** The page fetches and lists every state of a path, so it opens no longer trace or search result. */
+/** The longest trace or search result that the page opens, because it lists every state. */
 export const MAX_PATH = 5000;
 
 /** Such as `Timeout(s1)`. */

@@ -1,6 +1,6 @@
 /**
- * The headlines of the main safety properties, and of those that a story or a real bug's page shows.
- * fallback.ts words all others.
+ * The headlines of the main safety properties, and of those that a story or a real bug's page
+ * shows. fallback.ts words all others.
  */
 import type { Failure } from '../api/types.ts';
 import { numberOf } from '../scenes/table.ts';

@@ -122,7 +122,7 @@ const MAX_MARKS = 50;
 /** Nearly every part of a long log contains a commit, so these marks keep a wider distance. */
 const COMMIT_DISTANCE = 4;
 
-/** Chooses the marks of a recording that fit side by side: elections, restarts, and then commits. */
+/** Chooses the marks that fit side by side: first elections, then restarts, and then commits. */
 function marksOf({ milestones, steps }: Recording): readonly Mark[] {
   const room = steps / MAX_MARKS;
   const marks: Mark[] = [];

@@ -254,13 +254,19 @@ export class OpenSession<T extends State> implements Session {
     const nearest = step && this.causes.nearest({ ...step, name: 'Next', parameters: [] });
     const isNearest = named === undefined || named.action === nearest?.action;
     const call = isNearest && logged.parameters.length === 0 ? (nearest ?? named) : named;
-    const label = call === undefined ? 'which names no action' : labelOf(call);
+    const label = call && labelOf(call);
+    const guess = label === undefined ? 'which has no name' : `which is nearest to ${label}`;
+    const words = {
+      step: named === undefined ? guess : labelOf(named),
+      call: label,
+      detail: undefined,
+    };
     // Only a mutant refuses a step that the specification allows.
     if (step !== undefined && this.causes.allows(step)) {
-      const difference = { kind: 'spec-only', step: label, detail: undefined } as const;
+      const difference = { ...words, kind: 'spec-only' } as const;
       return { path, refused: { message, difference, cause: undefined } };
     }
-    const difference = { kind: 'trace', step: label, detail: undefined } as const;
+    const difference = { ...words, kind: 'trace' } as const;
     const exact = callOf(difference, this.calls());
     const next = step && {
       ...step,

@@ -49,7 +49,7 @@ it('steps with the same action and parameters have different labels', async (ctx
 });
 
 it('Play continues after a step that the user chose', async (ctx) => {
-  const page = await explorer.open(ctx, '#basic-raft/small');
+  const page = await explorer.open(ctx, '#basic-raft/two-terms');
   await button(page, 'take Timeout s1').click();
   await position(page).toBe('1 of 1');
   await button(page, 'Play').click();

@@ -163,7 +163,7 @@ describe('a trace', () => {
     await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
     await position(page).toBe('1 of 1');
     expect(await page.locator('.notice.bad').textContent()).toContain('state 2 to state 3');
-    expect(await page.locator('.failure h2').textContent()).toContain('next step, Empty,');
+    expect(await page.locator('.failure h2').textContent()).toContain('is nearest to Empty,');
     expect(await page.locator('.refusal').textContent()).toContain('borrowers = Worker is false');
   });
 
