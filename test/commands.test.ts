@@ -155,7 +155,7 @@ commandTest(['merge'], 'the shards of a run are reported together', () => {
   writeClock();
   for (const shard of ['1/2', '2/2'])
     lockstep(`check Clock.tla --runs 3 --depth 5 --seed 1 --shard ${shard}`);
-  expect(lockstep('merge')).toMatch(/2 random behaviours.*1 random behaviour/s);
+  expect(lockstep('merge')).toMatch(/2 random walks.*1 random walk/s);
 });
 
 commandTest(['init', 'conform'], 'a new project conforms until a bug is planted', () => {

@@ -124,7 +124,7 @@ export interface Question
    * `resume`, it continues from there.
    */
   readonly checkpoint?: { readonly folder: string; readonly resume: boolean };
-  /** Checks `runs` random behaviours of `depth` steps, instead of all behaviours. */
+  /** Checks `runs` random walks of `depth` steps, instead of all behaviours. */
   readonly simulate?: {
     readonly runs: number;
     readonly depth: number;
@@ -216,7 +216,7 @@ export type SecondOpinion =
   | { readonly kind: 'followed' }
   /** A search of this many states found no violation either. */
   | { readonly kind: 'searched'; readonly states: number }
-  /** The search has found a violation that random behaviours missed, which is no disagreement. */
+  /** The search has found a violation that random walks missed, which is no disagreement. */
   | { readonly kind: 'found' }
   /** Both findings, as phrases. The verdict is `error`. */
   | { readonly kind: 'disagrees'; readonly theirs: string; readonly ours: string }
@@ -273,7 +273,7 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
   readonly graph?: StateGraph;
   /** The seed, if the run used randomness. */
   readonly seed?: number;
-  /** The number of random behaviours. */
+  /** The number of random walks. */
   readonly runs?: number;
   /** The number of behaviours saved in `simulate.folder`, if known. */
   readonly kept?: number;

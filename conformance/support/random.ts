@@ -1,4 +1,4 @@
-/** The defaults for random behaviours. */
+/** The defaults for random walks. */
 import { MAX_SEED } from '../checker/index.ts';
 
 /** The default number of steps in a behaviour. */

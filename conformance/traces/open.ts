@@ -86,7 +86,7 @@ export function whyPartIsLeftOut(text: string): NoTrace | undefined {
 type Reader = (source: Source) => OpenTrace | readonly OpenTrace[];
 
 const USE_DUMP = 'use -dumpTrace json or tla';
-const USE_BEHAVIOURS = `${USE_DUMP} for a counterexample, or -simulate file=PREFIX,num=N for random behaviours`;
+const USE_BEHAVIOURS = `${USE_DUMP} for a counterexample, or -simulate file=PREFIX,num=N for random walks`;
 
 const UNKNOWN: NoTrace = {
   reason:

@@ -65,7 +65,7 @@ export function guidedModels(): readonly WalkModel[] {
   );
 }
 
-/** The arguments of `lockstep` that check a model's properties in random behaviours. */
+/** The arguments of `lockstep` that check a model's properties in random walks. */
 export function simulationArguments(
   { spec, config, depth, rare, guided }: WalkModel,
   runs: number,

@@ -1,5 +1,5 @@
 /**
- * Generates random behaviours, to check models that are too large to search and to produce traces
+ * Generates random walks, to check models that are too large to search and to produce traces
  * for replay. Invariants are checked on every generated state, including the successors that are
  * not taken.
  */
@@ -93,7 +93,7 @@ export interface Duty {
 type Gather = (duty: Duty) => Crew;
 
 /**
- * Runs random behaviours of a model. Evaluation errors are part of the result.
+ * Runs random walks of a model. Evaluation errors are part of the result.
  * @param gather makes the threads that run the behaviours, which does not change the result. The
  *   default is this thread alone, and a model that uses registers or random operators always runs
  *   so.

@@ -1,5 +1,5 @@
 /**
- * Generates random behaviours. Each returns a record, so that the results of several threads can be
+ * Generates random walks. Each returns a record, so that the results of several threads can be
  * merged.
  */
 

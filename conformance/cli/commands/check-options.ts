@@ -29,7 +29,7 @@ export function refuseOptions(
   if (distributed !== true)
     for (const option of ['--host', '--port']) refuse(option, 'needs --distributed');
   else if (runs !== undefined)
-    throw usageError("--runs: TLC's distributed mode does not support random behaviours");
+    throw usageError("--runs: TLC's distributed mode does not support random walks");
   else if (given.includes('--coverage'))
     throw usageError(
       "--coverage: TLC's distributed mode does not count how often actions are taken",
@@ -40,7 +40,7 @@ export function refuseOptions(
     refuse('--time-limit', 'needs another engine (--engine tlc, apalache)');
     if (runs !== undefined && (given.includes('--max-states') || given.includes('--max-depth')))
       throw usageError(
-        '--max-states and --max-depth bound a search; use --runs and --depth to bound random behaviours',
+        '--max-states and --max-depth bound a search; use --runs and --depth to bound random walks',
       );
   } else
     for (const option of EMBEDDED_ONLY)
@@ -55,13 +55,13 @@ export function refuseOptions(
     refuse('--rare', 'needs --runs');
     refuse('--guided', 'needs --runs, for example --runs 1000');
   } else {
-    refuse('--checkpoint', 'saves a search; to repeat random behaviours, use the same --seed');
-    refuse('--memory', 'bounds a search; random behaviours keep no states that could go to disk');
+    refuse('--checkpoint', 'saves a search; to repeat random walks, use the same --seed');
+    refuse('--memory', 'bounds a search; random walks keep no states that could go to disk');
     if (guided === true)
       refuse('--rare', 'does not go with --guided, which chooses its own mix of actions');
     refuse(
       '--fail-on-vacuity',
-      'needs a search: random behaviours cannot show that a condition is never true',
+      'needs a search: random walks cannot show that a condition is never true',
     );
   }
 }
@@ -72,6 +72,6 @@ function refuseForApalache(given: readonly string[]): void {
   if (unused !== undefined) throw usageError(`${unused} does not go with --engine apalache`);
   const limits = given.filter((option) => ['--length', '--max-depth'].includes(option));
   if (limits.length > 0 && given.includes('--runs'))
-    throw usageError(`${limits[0]} bounds a search; use --depth to bound random behaviours`);
+    throw usageError(`${limits[0]} bounds a search; use --depth to bound random walks`);
   if (limits.length > 1) throw usageError('--length and --max-depth set the same limit');
 }

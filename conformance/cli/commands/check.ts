@@ -121,7 +121,7 @@ export function registerCheck(program: Command, host: Host): void {
     .option('--no-deadlock', 'do not report deadlocks (states with no successor)')
     .option(
       '--runs <n>',
-      'check this many random behaviours instead of all reachable states',
+      'check this many random walks instead of all reachable states',
       positiveInteger('--runs'),
     )
     .option(
@@ -444,7 +444,7 @@ async function ask(
   }
 }
 
-/** The result of one shard of the random behaviours. */
+/** The result of one shard of the random walks. */
 interface Found {
   readonly exit: number;
   readonly text: string;
@@ -566,7 +566,7 @@ function withoutCoverage(answer: Answer): Answer {
 }
 
 /**
- * Writes a counterexample to `--trace-out`. The engine writes random behaviours itself.
+ * Writes a counterexample to `--trace-out`. The engine writes random walks itself.
  * @returns notes for the user
  */
 function writeTrace(

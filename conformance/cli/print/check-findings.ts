@@ -207,7 +207,7 @@ function searchFindings(
 function searchName(answer: Answer, subject: Subject, bounded: boolean): string {
   const { wanted, steps } = subject;
   if (wanted?.behaves === false) return 'evaluation';
-  if (steps !== undefined) return 'random behaviours';
+  if (steps !== undefined) return 'random walks';
   if (hasLimits(answer, subject)) return 'the searched states';
   return bounded ? 'all behaviours up to a length' : 'all reachable states';
 }

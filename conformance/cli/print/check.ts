@@ -141,7 +141,7 @@ export function reasonLines(
   ];
 }
 
-/** The JSON document. @param steps the length of the random behaviours, if there are any */
+/** The JSON document. @param steps the length of the random walks, if there are any */
 export function answerDocument(
   answer: Answer,
   conclusion: Verdict,

@@ -50,7 +50,7 @@ const RULES: readonly Rule[] = [
   {
     commands: 'simulate',
     file: /\.tla$/,
-    text: 'is a specification, but simulate runs clusters. To check random behaviours',
+    text: 'is a specification, but simulate runs clusters. To check random walks',
     instead: (file) => ['check', file, '--runs', '1000'],
   },
   {

@@ -162,7 +162,7 @@ function okAnswer(
   ];
   const random = question.simulate !== undefined;
   const notes = [
-    `no violation ${random ? 'in random behaviours of' : 'within'} ${counted(length, 'step')}`,
+    `no violation ${random ? 'in random walks of' : 'within'} ${counted(length, 'step')}`,
     ...(reached < length && !random
       ? [`no behaviour has more than ${counted(reached, 'step')}`]
       : []),

@@ -17,7 +17,7 @@ import type { Answer } from '../engine.ts';
 
 type Untimed = Omit<Answer, 'version' | 'seconds'>;
 
-/** @param runs the number of random behaviours that were asked for */
+/** @param runs the number of random walks that were asked for */
 export function answerOf(
   found: CheckResult | SimulateResult,
   model: Model,

@@ -175,7 +175,7 @@ function isSimulation(result: CheckResult): result is SimulateResult {
 }
 
 /**
- * Writes each random behaviour to its own file, and returns their number. Returns `undefined` if
+ * Writes each random walk to its own file, and returns their number. Returns `undefined` if
  * there is no folder for them.
  */
 function keepBehaviours(

@@ -1,4 +1,4 @@
-/** Shares random behaviours among threads, and serializes the results of threads. */
+/** Shares random walks among threads, and serializes the results of threads. */
 import {
   type ActionLabel,
   type Counted,

@@ -1,4 +1,4 @@
-/** Uses a model checker to generate random behaviours of a model, as files that can be replayed. */
+/** Uses a model checker to generate random walks of a model, as files that can be replayed. */
 import { readdirSync } from 'node:fs';
 import { basename } from 'node:path';
 import { TlaError } from '../../checker/index.ts';

@@ -1,5 +1,5 @@
 /**
- * Release 1.7.4 ends a random behaviour at its first step outside the constraints, which is often
+ * Release 1.7.4 ends a random walk at its first step outside the constraints, which is often
  * one of the first steps. Later versions try another step. Making the constraints part of the
  * next-state relation has the same effect.
  */

@@ -109,7 +109,7 @@ function engineGaps(answer: Answer, subject: Subject): readonly Gap[] {
   const { engine, unsound, unchecked = [], secondOpinion } = answer;
   const title = ENGINE_TITLES[engine];
   const acceptance = inCommand(subject);
-  // Random behaviours are a sample, whichever checks the engine applies to them.
+  // Random walks are a sample, whichever checks the engine applies to them.
   const skipped = subject.steps === undefined ? unchecked : [];
   const gaps = skipped.map((check) =>
     gap(

@@ -155,7 +155,7 @@ function partialSummary(answer: Answer, subject: Subject): string | undefined {
   const { runs, bound: length, complete, search, unchecked = [] } = answer;
   const { wanted } = subject;
   if (isSimulation(answer, subject)) {
-    const sample = runs === undefined ? 'random behaviours' : counted(runs, 'random behaviour');
+    const sample = runs === undefined ? 'random walks' : counted(runs, 'random walk');
     return `No violation in ${sample}. This is not exhaustive.`;
   }
   if (wanted === undefined || hasLimits(answer, subject))
@@ -191,7 +191,7 @@ function checksText(answer: Answer, subject: Subject): string {
       plural,
     );
   const invariants = passed('invariant', wanted.invariants);
-  // The engines differ in what else they check in a random behaviour.
+  // The engines differ in what else they check in a random walk.
   if (isSimulation(answer, subject)) return invariants.join();
 
   // After a partial search, only the engine's own list tells whether it judged the properties.
@@ -251,7 +251,7 @@ function failureVerdict(answer: Answer, subject: Subject): Verdict {
 function violationText(answer: Answer, subject: Subject): string {
   const { trace, verdict, search, property = 'A property' } = answer;
   const steps = counted((trace?.itf.states.length ?? 1) - 1, 'step');
-  const found = subject.steps === undefined ? ', on a shortest path' : ', in a random behaviour';
+  const found = subject.steps === undefined ? ', on a shortest path' : ', in a random walk';
   const way = search === undefined ? '' : found;
   const after = trace === undefined && search === undefined ? '' : ` after ${steps}${way}`;
 

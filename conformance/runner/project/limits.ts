@@ -6,7 +6,7 @@ import { type Loc, TlaError } from '../../checker/index.ts';
 
 /** The settings with which `check FOLDER` explores only a part of a model. */
 export interface Limits {
-  /** The number of random behaviours that replace the search. */
+  /** The number of random walks that replace the search. */
   readonly simulate?: number;
   readonly depth?: number;
   /** After this many states without a violation, a model that should hold passes. */

@@ -45,7 +45,7 @@ export interface Subject {
   readonly wanted: Wanted | undefined;
   /** Whether a state without successor is an error. */
   readonly deadlock: boolean;
-  /** The length of each random behaviour. Undefined for an exhaustive search. */
+  /** The length of each random walk. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
   /** Whether another run may reach other states. Undefined if Lockstep cannot load the model. */
   readonly isRandom?: boolean | undefined;

@@ -114,7 +114,7 @@ export function ofCode(
 /** A walk takes at most this many silent steps for each step of the specification. */
 const TRIES_PER_STEP = 10;
 
-/** A random behaviour. Every action gets the same share, however many parameters it has. */
+/** A random walk. Every action gets the same share, however many parameters it has. */
 export function walk(behaviours: Behaviours, depth: number, random: Random): Reached | undefined {
   let at = random.pick(behaviours.initial());
   for (let tries = 0; at !== undefined && at.depth < depth; tries++) {

@@ -1,5 +1,5 @@
 /**
- * Finds a behaviour for each action that random behaviours have missed. The search has a fixed seed
+ * Finds a behaviour for each action that random walks have missed. The search has a fixed seed
  * and counts states, so whether it reaches an action depends only on the model.
  */
 import { Random } from '../../checker/index.ts';

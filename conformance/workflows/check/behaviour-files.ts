@@ -1,4 +1,4 @@
-/** Recognises the files in which an earlier run saved its random behaviours. */
+/** Recognises the files in which an earlier run saved its random walks. */
 import type { FileSeries } from '../../support/index-node.ts';
 
 /** The embedded engine and Apalache write these. Some of Apalache's traces are saved unchanged. */

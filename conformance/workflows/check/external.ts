@@ -123,7 +123,7 @@ function refuseBeyond({ name, capabilities }: Engine, flags: CheckFlags): void {
       `--max-depth: ${title} cannot stop at a depth; bound the model with a CONSTRAINT, or the time with --time-limit`,
     );
   if (flags.runs !== undefined && !capabilities.simulate)
-    throw usageError(`--runs: ${title} does not support random behaviours`);
+    throw usageError(`--runs: ${title} does not support random walks`);
   if (flags.coverage === true && !capabilities.coverage)
     throw usageError(`--coverage: ${title} does not count how often actions are taken`);
 }

@@ -268,7 +268,7 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
   const claimsToHold = isCutShort || found?.verdict === 'holds';
   const isMissed = isSimulated && expectation.verdict !== 'holds';
   const wrong = isMissed
-    ? `expected "${briefText(expectation)}", but no random behaviour shows that`
+    ? `expected "${briefText(expectation)}", but no random walk shows that`
     : found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
   const vacuity = vacuityOfModel(job.model, answer, subject);
   const unproved = found?.verdict === 'holds' ? limitsFact(answer, subject).items.join('; ') : '';

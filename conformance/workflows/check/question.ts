@@ -89,7 +89,7 @@ export function pickFlags<K extends keyof CheckFlags>(
 
 /**
  * The command has already refused the options that its engine lacks.
- * @param runs this machine's share of the random behaviours
+ * @param runs this machine's share of the random walks
  */
 export function questionOf(
   cwd: string,

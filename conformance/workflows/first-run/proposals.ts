@@ -124,7 +124,7 @@ export function sizeObstacle(
   const simulate: Proposal = {
     kind: 'simulate',
     line: expectLine('holds', { simulate: BEHAVIOURS, depth: DEPTH }),
-    effect: 'Checks only random behaviours, so it misses the bugs that they do not reach.',
+    effect: 'Checks only random walks, so it misses the bugs that they do not reach.',
   };
   return {
     ...about,

@@ -43,7 +43,7 @@ export interface TlcCommand extends JavaSettings {
   readonly traces: readonly { readonly format: TraceFormat; readonly file: string }[];
   readonly dump?: Dump;
   readonly simulation?: Simulation;
-  /** The length of a random behaviour. */
+  /** The length of a random walk. */
   readonly depth: number;
   /** The expressions of `-inv` and `-invlevel`. */
   readonly invariants: readonly string[];

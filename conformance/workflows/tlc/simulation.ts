@@ -1,5 +1,5 @@
 /**
- * `-simulate`: generates random behaviours until one violates a property or the requested number is
+ * `-simulate`: generates random walks until one violates a property or the requested number is
  * reached.
  */
 

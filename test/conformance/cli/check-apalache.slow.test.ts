@@ -171,13 +171,13 @@ describe('model options on the command line', () => {
   });
 });
 
-describe('random behaviours', () => {
+describe('random walks', () => {
   const simulate = (...flags: readonly string[]) =>
     folder.run([...APALACHE, '--cinit', 'ConstInit', '--runs', '2', '--depth', '3', ...flags]);
 
   it('the JSON result of a random simulation with Apalache does not claim an exhaustive search to any depth', async () => {
     expect((await simulate()).out).toMatch(
-      /\nTESTED +No violation in .*random behaviours?\. This is not exhaustive/,
+      /\nTESTED +No violation in .*random walks?\. This is not exhaustive/,
     );
     expect(JSON.parse((await simulate('--json')).out)).not.toHaveProperty('bound');
     const { complete, unchecked } = JSON.parse((await simulate('--json', '--no-deadlock')).out);

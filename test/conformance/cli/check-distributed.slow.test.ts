@@ -250,7 +250,7 @@ describe('usage errors of --distributed', () => {
   it.each([
     [['--distributed'], '--distributed needs --engine tlc'],
     [['--engine', 'tlc', '--port', '5'], '--port needs --distributed'],
-    [[...DISTRIBUTED, '--runs', '5'], 'does not support random behaviours'],
+    [[...DISTRIBUTED, '--runs', '5'], 'does not support random walks'],
     [[...DISTRIBUTED, '--coverage'], 'does not count how often'],
     [[...DISTRIBUTED, '--port', '65536'], 'a port from 1 to 65535'],
     [[...DISTRIBUTED, '--host', 'a b'], 'a host name or an IPv4 address'],

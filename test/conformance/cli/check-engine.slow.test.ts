@@ -94,7 +94,7 @@ describe('a verdict of TLC', () => {
     [
       'simulate',
       0,
-      /up to 2 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nTESTED +No violation in 5 random behaviours\. This is not exhaustive\.$/s,
+      /up to 2 steps \(seed 1\)\nNot checked +deadlock\n +the states that .*\nTESTED +No violation in 5 random walks\. This is not exhaustive\.$/s,
     ],
   ];
   it.each(cases)(
@@ -133,7 +133,7 @@ describe('a verdict of TLC', () => {
     });
   });
 
-  it("a violation that TLC's random behaviours miss is reported, but as no disagreement", async () => {
+  it("a violation that TLC's random walks miss is reported, but as no disagreement", async () => {
     const { code, out } = await check('simulate', '--runs', '5', '--depth', '6');
     expect(out).toMatch(/^Audited +the sample, .*\nVIOLATED +Short does not hold after 3 steps/ms);
     expect(code).toBe(12);

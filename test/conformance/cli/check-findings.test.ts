@@ -80,8 +80,8 @@ describe('a report of TLC', () => {
     ['Constant', ['evaluation: passed']],
     ['evaluation', [`${states}: evaluation`, 'no deadlock: undecided']],
     ['Syntax', [`${states}: parse`, 'no deadlock: undecided']],
-    ['simulate', ['random behaviours: passed', 'invariant Short: passed']],
-    ['simulate-deadlock', ['no deadlock: deadlock', 'random behaviours: undecided']],
+    ['simulate', ['random walks: passed', 'invariant Short: passed']],
+    ['simulate-deadlock', ['no deadlock: deadlock', 'random walks: undecided']],
   ])(
     'the report of a TLC run has a separate result for each invariant and property in the .cfg file (case: %s)',
     async (name, found) => {

@@ -322,7 +322,7 @@ describe('replay', () => {
     expect(made.code).toBe(0);
     expect(made.out).toContain('4 behaviours written to traces');
     expect(made.out).toMatch(
-      /up to 9 steps \(seed 3\), \d distinct states.*\nTESTED +No violation in 4 random behaviours/s,
+      /up to 9 steps \(seed 3\), \d distinct states.*\nTESTED +No violation in 4 random walks/s,
     );
   };
 
@@ -486,7 +486,7 @@ describe('wrong usage', () => {
       (await folder.run(['check', 'Count.tla', ...argv])).err;
     expect(await err('--depth', '1')).toMatch('--depth needs --runs');
     expect(await err('--runs', '1', '--max-states', '5')).toMatch(
-      'use --runs and --depth to bound random behaviours',
+      'use --runs and --depth to bound random walks',
     );
     expect(await err('--runs', '1', '--memory', '1GB')).toMatch('--memory bounds a search');
     expect(await err('--runs', '1', '--workers', '0')).toMatch(

@@ -106,7 +106,7 @@ describe('the engine', () => {
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });
     expect(answer.bound).toBeUndefined();
     expect(answer.message).toBe(
-      'no violation in random behaviours of 2 steps; Apalache takes no seed; not checked: deadlock',
+      'no violation in random walks of 2 steps; Apalache takes no seed; not checked: deadlock',
     );
     expect(answer.seed).toBeUndefined();
   });

@@ -147,7 +147,7 @@ describe('a good trace', () => {
     expect(one(good(), plant).verdict).toBe('identical');
   });
 
-  test('random behaviours of the specification replay on correct code', () => {
+  test('random walks of the specification replay on correct code', () => {
     const model = toySpec();
     const { behaviours } = simulateModel(model, { runs: 20, depth: 30, seed: 3, keep: true });
     expect(behaviours).toHaveLength(20);

@@ -1,6 +1,6 @@
 /**
  * Compares what each protocol contributes to a recovery with its module in spec/recovery, in the
- * states of random behaviours.
+ * states of random walks.
  */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
@@ -56,7 +56,7 @@ const CHANGING_VOTERS: Readonly<Record<string, typeof FIXED_VOTERS>> = {
   },
   MultiPaxosMembers: {
     init: 'Changing(BothVotes, <<Vote(1, v1)>>)',
-    // Rival ballots would keep a random behaviour from completing the change.
+    // Rival ballots would keep a random walk from completing the change.
     next: String.raw`Members!MembersNext /\ <<vars, current>>' # <<vars, current>> /\ \A i \in Replica : Campaigning(i) => i = s1 /\ phase[i] = "idle"`,
     prefix: 'Config',
     constants:
