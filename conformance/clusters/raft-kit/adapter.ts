@@ -52,7 +52,8 @@ export interface RaftAdapter<N, M> {
   deliver(node: N, message: M, from: string): unknown;
   /**
    * Gives a leader a command. It may throw or reject with a plain Error, or never settle, and so
-   * may `query`, `transfer`, `compact` and `reconfigure`.
+   * may `query`, `transfer`, `compact` and `reconfigure`. A `TypeError`, `ReferenceError`,
+   * `RangeError`, `SyntaxError` or failed assertion fails the check.
    */
   submit(node: N, command: string): unknown;
   /**
@@ -65,7 +66,7 @@ export interface RaftAdapter<N, M> {
    * is none.
    */
   query?(node: N): string | null | undefined | Promise<string | null | undefined>;
-  /** Asks a leader to hand over to another node. */
+  /** Asks a leader to transfer leadership to another node. */
   transfer?(node: N, to: string): unknown;
   /** Asks a node to take a snapshot and trim its log. */
   compact?(node: N): unknown;
