@@ -10,10 +10,9 @@ import { openBug } from './open.ts';
 
 export async function prerender(library: Library, bug: BugPage): Promise<string> {
   const opened = await openBug(library, bug, bug.link);
-  // The menus do nothing until the script has started, and their other options would be a fifth of
-  // the page.
-  return renderToString(<Explorer opened={opened} onFiles={() => {}} />).replace(
-    /(?<=<\/option>)<option(?![^>]* selected)[^>]*>[^<]*<\/option>/g,
-    '',
-  );
+  // The controls do nothing until the script has started, and their other options and tooltips
+  // would be a quarter of the page.
+  return renderToString(<Explorer opened={opened} onFiles={() => {}} />)
+    .replace(/(?<=<\/option>)<option(?![^>]* selected)[^>]*>[^<]*<\/option>/g, '')
+    .replace(/ title="[^"]*"/g, '');
 }
