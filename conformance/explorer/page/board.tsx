@@ -25,9 +25,9 @@ export function Token({
     <span
       class={`token ${termClass(term)}`}
       data-mark={mark}
-      data-new={isNew}
-      data-minor={text === 'no-op'}
-      data-long={text.length > MAX_SHORT}
+      data-new={isNew || undefined}
+      data-minor={text === 'no-op' || undefined}
+      data-long={text.length > MAX_SHORT || undefined}
     >
       <b>{text}</b> {note !== undefined && <small>{note}</small>}
       {mark !== undefined && <Icon name={mark === 'decided' ? 'holds' : 'fails'} />}

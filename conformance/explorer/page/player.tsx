@@ -246,7 +246,7 @@ export function Player({
               key={to}
               class={termClass(latestTerm(views[to]))}
               style={{ flexGrow: to - from }}
-              data-ahead={from >= at}
+              data-ahead={from >= at || undefined}
             />
           ))}
         </div>
