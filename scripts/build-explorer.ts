@@ -1,7 +1,7 @@
 /**
  * Builds the page of `lockstep explore` into `dist/explorer`: one folder of static files, which can
  * be hosted anywhere. It does nothing if no input has changed. `--quick` halves the time, because
- * it neither checks nor draws the states of seeded faults. The pages of those bugs then draw
+ * it neither checks nor draws the states of real bugs. The pages of those bugs then draw
  * themselves in the browser.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -124,7 +124,7 @@ async function buildAll(before: State): Promise<readonly string[]> {
   process.env.NODE_ENV = 'production';
   if (before !== 'partial') await buildPage();
 
-  console.error('  3 of 3: writing the pages of seeded faults');
+  console.error('  3 of 3: writing the pages of real bugs');
   const { writeBugPages } = await import('./bug-pages/pages.ts');
   await writeBugPages(out, !isQuick);
   return [storedNotices('explorer'), ...filesBelow('dist/explorer', /./)];
