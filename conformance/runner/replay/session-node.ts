@@ -62,7 +62,7 @@ export interface Replayed {
   readonly fitsBroken?: boolean | undefined;
   /** How many models were tried, if none of them fits and this one is the nearest. */
   readonly tried?: number;
-  /** A configuration of a known bug that the trace fits. It is only used if the user names it. */
+  /** A deliberately broken configuration that allows the trace, but was not used. */
   readonly fitsBug?: string | undefined;
 }
 
@@ -231,10 +231,11 @@ export class Session {
     const broken = rest.find(
       ({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole,
     );
-    if (broken !== undefined) return run(broken);
+    // A broken specification may allow an outdated trace by accident.
+    if (broken !== undefined && violatedIn(broken.trace) !== undefined) return run(broken);
     const tried = [...own, ...good];
     const [nearest] = tried.toSorted((a, b) => b.match().steps.length - a.match().steps.length);
-    const fitsBug = fittingOf(bugs)[0]?.on.about.config;
+    const fitsBug = (broken ?? fittingOf(bugs)[0])?.on.about.config;
     if (nearest === undefined) throw unreadable(listed, file, fitsBug);
     const refused = await run(nearest);
     return { ...refused, tried: tried.length, fitsBug, ...(fitsBug && { fitsBroken: true }) };

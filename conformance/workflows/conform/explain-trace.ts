@@ -228,6 +228,7 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
     { label: step.label, action: name },
     step.enabled,
   );
+  const place = code.guard === undefined ? code.place : guardText(code.guard);
   const definition = model.module.lookup(name);
   const constants = constantsOfStep(model, failure, guards[0]?.at);
   const lines = [
@@ -238,7 +239,7 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
     ...(guards.length > 0 || definition === undefined
       ? []
       : [`  spec: ${formatLoc(definition.loc)}`]),
-    `  code: ${code.guard === undefined ? code.place : guardText(code.guard)}`,
+    ...(place === undefined ? [] : [`  code: ${place}`]),
     ...originText(replayed, constants),
   ];
   const [specGuard] = guards.map(({ at: _, ...guard }) => guard);
@@ -268,28 +269,37 @@ function constantsOfStep(
     : [];
 }
 
+const OUTDATED =
+  'The trace may be outdated. If you have changed the specification or its constants on purpose, generate the traces again.';
+
 /** Hints about the configuration that may have produced the trace. */
 function originText(
-  { on, tried, fitsBug }: Replayed,
+  { on, tried, fitsBug, fitsBroken }: Replayed,
   constants: readonly string[],
 ): readonly string[] {
   const { config, changes, selected } = on.about;
   if (changes.length > 0)
     return [
       `${config} changes the specification (${changes.join(', ')}). The replay uses its constants without this change.`,
+      ...(fitsBroken === false ? [OUTDATED] : []),
     ];
   if (fitsBug !== undefined)
     return [
-      `The trace fits ${fitsBug}, a bug model. To replay it with those constants, add --config ${fitsBug}`,
+      OUTDATED,
+      `If the trace comes from ${fitsBug} instead, add --config ${fitsBug}`,
     ];
   const search =
     tried === undefined || tried < 2
       ? []
       : [`The trace fits none of the ${tried} models; it gets furthest in ${selected.name}.`];
-  if (constants.length === 0) return search;
+  if (constants.length === 0) return [...search, OUTDATED];
   const advice =
-    'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model. If you have changed the model on purpose, generate the traces again.';
-  return [...search, `The step depends on these constants: ${constants.join(', ')}. ${advice}`];
+    'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model.';
+  return [
+    ...search,
+    `The step depends on these constants: ${constants.join(', ')}. ${advice}`,
+    OUTDATED,
+  ];
 }
 
 /**
@@ -308,7 +318,7 @@ function inCode(
   state: unknown,
   { label, action: name }: { readonly label: string; readonly action: string },
   enabled = false,
-): { readonly place: string; readonly guard?: Guard | undefined } {
+): { readonly place: string | undefined; readonly guard?: Guard | undefined } {
   return on.about.selected.binding.open(
     <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
       const read = sourceReader(catalogue);
@@ -325,7 +335,9 @@ function inCode(
         (action) => sides.labelFor(action, from).text === label,
       );
       const type = actions[0]?.type ?? sides.actionTypes.find((one) => one === name);
-      if (actions.length === 0 && sides.isInferred) return { place: 'no event names this step' };
+      // The report's list of changes names the event that takes an enabled step.
+      if (actions.length === 0 && sides.isInferred)
+        return { place: enabled ? undefined : 'no event takes this step in this state' };
       if (type === undefined)
         return { place: 'the binding maps no action of the code to this step in this state' };
       const source = binding.source(type);

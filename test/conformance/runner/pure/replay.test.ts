@@ -38,6 +38,16 @@ test('a wrong state between them fails', async () => {
   ).rejects.toThrow('DIVERGENT');
 });
 
+test('a refused step is one that no event takes', async () => {
+  const answer = { '#map': ['a', 'b'].map((site) => [site, 'none']) };
+  const shipped = { '#meta': { action: { name: 'ShipIt' } }, answer, order: 'shipped' };
+  const states = [{ answer, order: 'open' }, shipped];
+  folder.write({ 'early.itf.json': JSON.stringify({ vars: ['answer', 'order'], states }) });
+  await expect(
+    expectReplay(bind(ship()), join(folder.path, 'early.itf.json'), { root: folder.path }),
+  ).rejects.toThrow('code: no event takes this step in this state');
+});
+
 test('a trace that ends between them, or puts another step there, is incomplete', async () => {
   await expect(replay(ship(), ['no', 'none', 'open'])).rejects.toThrow('INCOMPLETE');
   await expect(

@@ -175,6 +175,29 @@ test('a configuration that only adds fairness is applied whole', async () => {
   await expect(replay('Other.cfg')).rejects.toThrow("unused: ['SPECIFICATION Jumping']");
 });
 
+describe('a trace that only a deliberately broken configuration allows', () => {
+  const replay = (description: string) => {
+    const trace = { '#meta': { description }, vars: ['x'], states: [{ x: 0 }, { x: 3 }] };
+    folder.write({
+      'Ring_bug.cfg': 'CONSTANTS Top = 3 Add <- Skip\nSPECIFICATION Spec',
+      'skip.itf.json': JSON.stringify(trace),
+    });
+    return expectReplay(ring(''), join(root, 'skip.itf.json'), { root }).catch(String);
+  };
+
+  test("is refused in the binding's own model, and may be outdated", async () => {
+    const error = await replay('behaviour 1 of seed 1');
+    expect(error).toMatch(/may be outdated.*generate the traces again.*Model +Ring\/default/s);
+    expect(error).not.toContain('changes the specification');
+  });
+
+  test('is refused in that configuration if it is a counterexample', async () => {
+    const error = await replay('Invariant Low is violated');
+    expect(error).toContain('changes the specification');
+    expect(error).not.toContain('outdated');
+  });
+});
+
 describe('expectRefusal', () => {
   const broken = { root, config: join(root, 'Ring_bug.cfg') };
   folder.write({ 'Ring_bug.cfg': 'CONSTANTS Top = 3 Add <- Skip\nSPECIFICATION Spec' });
