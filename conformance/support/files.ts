@@ -117,6 +117,18 @@ export function checkOutput(cwd: string, path: string): void {
   if (why !== undefined) throw usageError(`The file ${path} cannot be written: ${why}`);
 }
 
+/** Like `checkOutput`, for `writeWithFolders`. @throws TlaError `usage` */
+export function checkOutputWithFolders(cwd: string, path: string): void {
+  if (attempt(() => isFolder(cwd, dirname(path)))) checkOutput(cwd, path);
+  else checkWritable(cwd, dirname(path));
+}
+
+/** Like `writeWhole`, but creates the missing folders first. @throws TlaError `usage` */
+export function writeWithFolders(cwd: string, path: string, text: string): void {
+  makeFolder(cwd, dirname(path));
+  writeWhole(cwd, path, text);
+}
+
 /** Returns the reason that a probe returns or throws. */
 function reasonOf(probe: () => string | undefined): string | undefined {
   try {

@@ -13,6 +13,7 @@ export {
   checkFilePath,
   checkFolder,
   checkOutput,
+  checkOutputWithFolders,
   checkWritable,
   isFile,
   isFolder,
@@ -22,6 +23,7 @@ export {
   pathIn,
   reason,
   writeWhole,
+  writeWithFolders,
 } from './files.ts';
 export { git } from './git.ts';
 export { buildInputs, type Inputs, inputsOf, loadedHash } from './inputs.ts';

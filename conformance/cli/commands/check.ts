@@ -24,14 +24,14 @@ import {
 import { anySeed, counted, DEPTH, joinBlocks } from '../../support/index.ts';
 import {
   checkFolder,
-  checkOutput,
+  checkOutputWithFolders,
   foundIn,
   MemoryWatchdog,
   type ResultCache,
   type Shares,
   shellLine,
   stackOverflow,
-  writeWhole,
+  writeWithFolders,
 } from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import {
@@ -319,7 +319,7 @@ async function check(
   let task: Task | undefined;
   try {
     if (flags.traceOut !== undefined) {
-      if (flags.runs === undefined) checkOutput(io.cwd, flags.traceOut);
+      if (flags.runs === undefined) checkOutputWithFolders(io.cwd, flags.traceOut);
       else checkFolder(io.cwd, flags.traceOut);
     }
     task = await checkTask({ cwd: io.cwd, argv: host.argv }, spec, flags);
@@ -588,6 +588,6 @@ function writeTrace(
   }
   if (trace === undefined)
     return [`No trace was written to ${traceOut}: there is no violation to show`];
-  writeWhole(cwd, traceOut, writeItfTrace(trace.itf, trace.heap));
+  writeWithFolders(cwd, traceOut, writeItfTrace(trace.itf, trace.heap));
   return [`The trace of ${counted(trace.itf.states.length, 'state')} was written to ${traceOut}`];
 }

@@ -23,7 +23,7 @@ import {
   type Inputs,
   type ResultCache,
   shellLine,
-  writeWhole,
+  writeWithFolders,
 } from '../../support/index-node.ts';
 import { firstModels } from '../long-runs.ts';
 import type { Outcome } from './job.ts';
@@ -196,7 +196,7 @@ function writePaths(cwd: string, file: string, outcomes: Outcomes, observer: Obs
   else if (paths.length === 0)
     observer.warn(`${file} was not written, because no action of the code shows the difference`);
   else {
-    writeWhole(cwd, file, pathsFile(paths));
+    writeWithFolders(cwd, file, pathsFile(paths));
     observer.note?.(
       `Wrote ${counted(paths.length, divergent.length > 0 ? 'counterexample' : 'path')} to ${file}.`,
     );
@@ -259,7 +259,7 @@ function withTraces(
         `${report.name.replace(/[^\w.-]/g, '-')}.itf.json`,
       );
     named = undefined;
-    writeWhole(cwd, file, trace.text);
+    writeWithFolders(cwd, file, trace.text);
     const replay = shellLine([...trace.replay, file]);
     // The trace line follows the source locations directly, or a blank line if there are none.
     const gap = divergence.specSource === null && divergence.codeSource === null ? '\n\n' : '\n';

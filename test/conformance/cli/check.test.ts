@@ -278,8 +278,8 @@ describe('wrong usage', () => {
       /^error: The library folder nowhere cannot be read/,
     ],
     [
-      ['check', 'M.tla', '--trace-out', 'nowhere/t.itf.json'],
-      /^error: The file nowhere\/t\.itf\.json cannot be written: there is no folder nowhere/,
+      ['check', 'M.tla', '--trace-out', 'M.tla/t.itf.json'],
+      /^error: The folder M\.tla cannot be made: it is a file/,
     ],
     [
       ['check', 'M.tla', '--max-states', 'many'],
@@ -453,6 +453,17 @@ describe('--trace-out', () => {
     expect(ran.out).toMatch(/The trace of 3 states was written to t\.itf\.json/);
     expect(readItfTrace(folder.read('t.itf.json'), new Heap()).states).toHaveLength(3);
     expect(folder.list()).toEqual(['M.cfg', 'M.tla', 't.itf.json']);
+  });
+
+  it('--trace-out creates the missing folders, but only for a counterexample', async () => {
+    const argv = ['check', 'M.tla', '--trace-out', 'a/b/t.itf.json'];
+    folder.write(spec('M', "Init == x = 0\nNext == x' = x"));
+    expect((await folder.run(argv)).code).toBe(0);
+    expect(folder.list()).toEqual(['M.cfg', 'M.tla']);
+
+    folder.write(spec('M', counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n'));
+    expect((await folder.run(argv)).code).toBe(12);
+    expect(readItfTrace(folder.read('a/b/t.itf.json'), new Heap()).states).toHaveLength(3);
   });
 
   it('--trace-out leaves an existing file unchanged if there is no counterexample', async () => {

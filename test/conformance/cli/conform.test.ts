@@ -178,7 +178,7 @@ describe('conforming code', () => {
 describe('divergent code', () => {
   test('when the code and the specification reach different states, `conform` prints the shortest sequence of steps that leads there', async () => {
     const binding = write(WRONG);
-    const { code, out } = await folder.run(['conform', binding, '--trace-out', 'd.itf.json']);
+    const { code, out } = await folder.run(['conform', binding, '--trace-out', 'new/d.itf.json']);
     expect(code).toBe(20);
     for (const part of [
       'Down leads to different states.',
@@ -186,9 +186,9 @@ describe('divergent code', () => {
       'Down:\n  n: spec 3, code 2\n',
       'spec: Count.tla:7:1\n',
       `code: code${runs}.mjs:2\n`,
-      'trace: d.itf.json\n',
-      `replay: lockstep conform ${binding} --model default --mode replay --traces d.itf.json\n`,
-      `Repeat  lockstep conform ${binding} --trace-out d.itf.json\n\nDIVERGENT  Down leads to different states.`,
+      'trace: new/d.itf.json\n',
+      `replay: lockstep conform ${binding} --model default --mode replay --traces new/d.itf.json\n`,
+      `Repeat  lockstep conform ${binding} --trace-out new/d.itf.json\n\nDIVERGENT  Down leads to different states.`,
     ])
       expect(out).toContain(part);
     const again = await folder.run([
@@ -197,7 +197,7 @@ describe('divergent code', () => {
       '--mode',
       'replay',
       '--traces',
-      'd.itf.json',
+      'new/d.itf.json',
     ]);
     expect(again.code).toBe(20);
     expect(again.out).toContain('Down leads to different states.');
@@ -207,7 +207,7 @@ describe('divergent code', () => {
       '--mode',
       'replay',
       '--traces',
-      'd.itf.json',
+      'new/d.itf.json',
     ]);
     expect(mended.code).toBe(0);
   });
@@ -440,7 +440,7 @@ describe('wrong usage', () => {
     [['BINDING', '--mode', 'simulate', '--seed', '4294967296'], /--seed needs a whole number/],
     [['BINDING', '--runs', '0'], /--runs needs a positive whole number/],
     [['BINDING', '--mode', 'everything'], /Allowed choices are exhaustive, simulate, replay/],
-    [['BINDING', '--trace-out', 'no/such/folder.json'], /cannot be written: there is no folder/],
+    [['BINDING', '--trace-out', 'Count.tla/t.json'], /cannot be made: it is a file/],
   ])('conform rejects the invalid arguments %s as a usage error', async (argv, message) => {
     const file = write();
     const { code, out, err } = await folder.run([
