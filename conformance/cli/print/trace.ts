@@ -45,7 +45,7 @@ function endText(heap: Heap, { loop, back, states }: Trace, colors: Colors): rea
 
 /** The lines of the state at an index. In the first state, nothing is marked as changed. */
 function variableLines(heap: Heap, trace: Trace, index: number, style: TraceStyle): string[] {
-  const { values = [], action } = trace.states[index] ?? {};
+  const { values = [] } = trace.states[index] ?? {};
   const before = trace.states[index - 1]?.values;
   const { colors, whole = false } = style;
   // An ALIAS may give a variable any name.
@@ -62,9 +62,7 @@ function variableLines(heap: Heap, trace: Trace, index: number, style: TraceStyl
     // Leave room for a separator or a bracket after the last value of a line.
     const width = Math.max(style.columns - 3, name.length + 20);
     const parts =
-      changed && !whole
-        ? changedParts(heap, variable, old, value, { width, actor: action?.parameters[0]?.value })
-        : undefined;
+      changed && !whole ? changedParts(heap, variable, old, value, { width }) : undefined;
     if (parts !== undefined)
       return void lines.push(...parts.map((part) => colors.yellow(`* ${part}`)));
     const text = valueLines(heap, value, changed ? old : undefined, name.length, {
@@ -82,8 +80,6 @@ function variableLines(heap: Heap, trace: Trace, index: number, style: TraceStyl
 
 interface PartStyle {
   readonly width: number;
-  /** The process that took the step, which is the action's first parameter. */
-  readonly actor: number | undefined;
 }
 
 /**
@@ -100,7 +96,7 @@ function changedParts(
   const whole = heap.toText(value).length;
   const found = differences(heap, variable, old, value);
   const isSent = ({ left, right, element }: Difference): boolean =>
-    element && messageText(heap, right ?? left ?? 0, style.actor) !== undefined;
+    element && messageText(heap, right ?? left ?? 0) !== undefined;
   if (found.some(isSent)) return found.map((difference) => partText(heap, difference, style));
   if (variable.length + whole + 5 <= style.width) return undefined;
   const parts = found.map((difference) => partText(heap, difference, style));
@@ -113,13 +109,13 @@ function changedParts(
 function partText(
   heap: Heap,
   { path, right, left, element }: Difference,
-  { width, actor }: PartStyle,
+  { width }: PartStyle,
 ): string {
   const value = right ?? left;
   const head = element
     ? `${path} ${right === undefined ? '-' : '+'} `
     : `${path} ${right === undefined ? 'is gone: ' : '= '}`;
-  const message = element && value !== undefined ? messageText(heap, value, actor) : undefined;
+  const message = element && value !== undefined ? messageText(heap, value) : undefined;
   if (message !== undefined) return broken(`${head}${message}`, head.length + 2, width - 2);
   return value === undefined
     ? path

@@ -128,14 +128,9 @@ function nameText(heap: Heap, string: number): string {
 
 /**
  * Formats a message as `s1 -> s2 Vote [term |-> 1]`. Returns undefined if the value is not a
- * message or its sender is unknown.
- * @param actor the process that took the step, used as the sender if the message names none
+ * message or names no sender. An action's parameter cannot stand in, because it may be any value.
  */
-export function messageText(
-  heap: Heap,
-  message: number,
-  actor: number | undefined,
-): string | undefined {
+export function messageText(heap: Heap, message: number): string | undefined {
   const to = receiverOf(heap, message);
   if (to === undefined) return undefined;
   const fields = functionEntries(heap, message).map(([field, value]) => ({
@@ -144,13 +139,12 @@ export function messageText(
   }));
   const from = fields.find(({ name }) => SENDER.test(name));
   const type = fields.find(({ name, value }) => TYPE.test(name) && heap.kind(value) === K_STR);
-  const sender = from?.value ?? actor;
-  if (sender === undefined) return undefined;
+  if (from === undefined) return undefined;
   const rest = fields.filter(
     (field) => field !== from && field !== type && !RECEIVER.test(field.name),
   );
   const body = rest.map(({ name, value }) => `${name} |-> ${heap.show(value)}`).join(', ');
-  const head = `${heap.show(sender)} -> ${heap.show(to)}`;
+  const head = `${heap.show(from.value)} -> ${heap.show(to)}`;
   return [
     head,
     ...(type === undefined ? [] : [nameText(heap, type.value)]),

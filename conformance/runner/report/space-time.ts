@@ -87,7 +87,6 @@ export function spaceTime(
       changes: differenceLines(
         { heap, variables },
         stateDifferences(heap, variables, before, values),
-        actor,
       ),
     };
   });

@@ -130,8 +130,7 @@ function pathText(
   const nameOf = ({ label = 'an internal step of the code' }: PathStep, i: number): string =>
     `${String(i + 1).padStart(indent)}  ${label}`;
   const lines = steps.flatMap((one, i) => {
-    const actor = one.action?.parameters[0]?.value;
-    const changes = one.isBusy ? [] : changeLines(model, path[i]?.values ?? [], one.values, actor);
+    const changes = one.isBusy ? [] : changeLines(model, path[i]?.values ?? [], one.values);
     return [nameOf(one, i), ...changes.map((line) => style.minor(' '.repeat(indent) + line))];
   });
   const end = state(
@@ -311,18 +310,14 @@ function placesText(divergence: Divergence, places: ReportPlaces): string {
   return lines.join('\n').trimEnd();
 }
 
-/**
- * Formats differences one per line, with messages as arrows.
- * @param actor the process that took the step
- */
+/** Formats differences one per line, with messages as arrows. */
 export function differenceLines(
   { heap }: ReportModel,
   found: readonly Difference[],
-  actor?: number,
 ): readonly string[] {
   return found.map(({ path, left, right, element }) => {
     const format = (value: number | undefined): string =>
-      (value === undefined ? undefined : messageText(heap, value, actor)) ?? valueText(heap, value);
+      (value === undefined ? undefined : messageText(heap, value)) ?? valueText(heap, value);
     if (element)
       return left === undefined ? `${path}: + ${format(right)}` : `${path}: - ${format(left)}`;
     return `${path}: ${valueText(heap, left)} -> ${valueText(heap, right)}`;
@@ -334,13 +329,8 @@ export function changeLines(
   model: ReportModel,
   from: readonly number[],
   to: readonly number[],
-  actor?: number,
 ): readonly string[] {
-  const lines = differenceLines(
-    model,
-    stateDifferences(model.heap, model.variables, from, to),
-    actor,
-  );
+  const lines = differenceLines(model, stateDifferences(model.heap, model.variables, from, to));
   return (lines.length === 0 ? ['(nothing changes)'] : lines).map((line) => `  ${line}`);
 }
 

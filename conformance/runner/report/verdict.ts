@@ -285,8 +285,31 @@ function printable(text: string): string {
   return terminalText(oneLine(text));
 }
 
+const OMITTED = '(...)';
+
+/** Empties the longest parentheses until the text fits, so that the sentence stays whole. */
+function withoutArguments(text: string, room: number): string {
+  let short = text;
+  for (const group of parenthesesIn(text).toSorted((a, b) => b.length - a.length))
+    if (short.length > room && group.length > OMITTED.length) short = short.replace(group, OMITTED);
+  return short;
+}
+
+/** The outermost pairs of parentheses, with their content. */
+function parenthesesIn(text: string): readonly string[] {
+  const groups: string[] = [];
+  const open: number[] = [];
+  for (const { 0: sign, index } of text.matchAll(/[()]/g)) {
+    if (sign === '(') open.push(index);
+    else if (open.length === 1) groups.push(text.slice(open.pop(), index + 1));
+    else open.pop();
+  }
+  return groups;
+}
+
 function shortened(text: string, room: number): string {
-  if (text.length <= room) return text;
+  const whole = withoutArguments(text, room);
+  if (whole.length <= room) return whole;
   const start = text.slice(0, room - '...'.length);
   const space = start.lastIndexOf(' ');
   // A cut inside a word may fall between the two halves of an emoji.

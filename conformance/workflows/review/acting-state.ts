@@ -48,7 +48,7 @@ export function actingState(
     if (messages === undefined || actor === undefined) return `${name} = ${heap.show(value)}`;
     const texts = messages
       .filter((one) => isActor(receiverOf(heap, one)))
-      .map((one) => messageText(heap, one, undefined) ?? heap.toText(one));
+      .map((one) => messageText(heap, one) ?? heap.toText(one));
     // The messages that name the step's other parameters are most likely the ones that it handles.
     const relevance = (text: string): number =>
       others.filter((word) => text.includes(word)).length +

@@ -151,7 +151,7 @@ it.each(ROWS)(
     expect(document).toMatchObject({ outcome, conclusion: { label } });
 
     const last = text.out.trimEnd().split('\n').at(-1) ?? '';
-    const start = last.replace(/\.\.\.$/, '');
+    const start = last.replace(/\.\.\..*/, '');
     expect(last.length).toBeLessThanOrEqual(100);
     expect(last).toMatch(new RegExp(`^${label}  `));
     expect(`${label}  ${document.conclusion.summary}`.slice(0, start.length)).toBe(start);
@@ -160,7 +160,7 @@ it.each(ROWS)(
     else expect(last).not.toContain('Checked every');
     if (outcome === 'tested')
       expect(last).toMatch(
-        /not (exhaustive|checked|show)|(nothing|No property) was|as far as compared|only tested/,
+        /not (exhaustive|checked|show)|(nothing|No property) was|agree (as far as compared|within the bounds)|only tested/,
       );
   },
 );

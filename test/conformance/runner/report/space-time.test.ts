@@ -29,7 +29,7 @@ const moment = (
 ) => ({ label, action: of, values });
 
 test("in the space-time diagram, a message's arrow goes from the sending step to the receiving step", () => {
-  const ping = message('Ping', b);
+  const ping = recOf(h, { type: h.str('Ping'), from: a, to: b });
   const way = spaceTime(
     h,
     ['count', 'network'],
@@ -44,6 +44,16 @@ test("in the space-time diagram, a message's arrow goes from the sending step to
   expect(way.steps.map((s) => s.lane)).toEqual([0, undefined, 1]);
   expect(way.steps[0]?.changes).toEqual(['count[a]: 0 -> 1', 'network: + a -> b Ping']);
   expect(way.messages).toEqual([{ from: 0, to: 2, text: 'Ping' }]);
+});
+
+test("a step's parameter is not shown as the sender of a message that names none", () => {
+  const path = [
+    { label: 'initial state', action: undefined, values: state([0, 0], []) },
+    { label: 'Write(a)', action: action('Write', a), values: state([0, 0], [message('Rep', b)]) },
+  ];
+  expect(spaceTime(h, ['count', 'network'], path).steps[0]?.changes).toEqual([
+    'network: + [type |-> "Rep", to |-> b]',
+  ]);
 });
 
 test('the space-time diagram draws no arrow for a message that is removed by a process other than its recipient', () => {

@@ -105,6 +105,15 @@ test("a user's text cannot lengthen the last line, forge a line or get lost", ()
   );
 });
 
+test('a long last line loses the fields of a message, and stays a whole sentence', () => {
+  const sentence = (fields: string) =>
+    `The likeliest step, Store(b1), has another effect when b1 receives rep(${fields}).`;
+  const summary = sentence('to: b1, seq: 1, value: put(key: k)');
+  const printed = verdictText({ ...FAILED, summary });
+  expect(printed.split('\n').at(-1)).toBe(`DIVERGENT  ${sentence('...')}`);
+  expect(printed.replace(/\s+/g, ' ')).toContain(`In full ${summary}`);
+});
+
 test('a change in one of several reviews stays in the last line', () => {
   const passed = (label: string): Verdict => judge([], { ...EXHAUSTIVE, label });
   const reviews = [passed('UNCHANGED'), passed('CHANGED')];
