@@ -11,9 +11,16 @@ import {
   isRefuted,
   type Review,
 } from '../../workflows/index.ts';
-import { type Failure, failuresOf, headline, linkOf, outcomeLines } from './review-parts.ts';
+import {
+  type Failure,
+  failuresOf,
+  guardLines,
+  headline,
+  linkOf,
+  outcomeLines,
+} from './review-parts.ts';
 import { hasChanged, isEdited, shortExcerpts } from './review-rules.ts';
-import { firstFew } from './review-verdict.ts';
+import { extentOfAgreement, firstFew } from './review-verdict.ts';
 
 export interface Section {
   readonly title: string;
@@ -145,7 +152,8 @@ function changeSubject(
   const { action, model, refuted, example } = change;
   const path = example.state === undefined ? example.path.map(({ label }) => label) : undefined;
   const wasCompared = review.models.some((one) => one.name === model && one.unread === undefined);
-  const agreement = isAgreed && wasCompared ? '; rule and code agree as far as compared' : '';
+  const agreement =
+    isAgreed && wasCompared ? `; rule and code agree ${extentOfAgreement(review)}` : '';
   return {
     action,
     model,
@@ -156,6 +164,7 @@ function changeSubject(
       ...packed(example.actingState).map((line) => `  ${line}`),
       `  ${colors.cyan(example.step)}`,
       ...outcomeLines(example, colors, OUTCOME_LINES).map((line) => `    ${line}`),
+      ...guardLines(review, model, example.step).map((line) => `    ${line}`),
     ],
     link: linkOf(review, change),
   };
@@ -184,6 +193,7 @@ function failureSubject(review: Review, failure: Failure, colors: Colors): Subje
       ...packed(actingState).map((line) => `  ${line}`),
       ...(step ? [`  ${step}`] : []),
       ...atMost(results, DIFFERENCE_LINES).map((line) => `    ${truncate(line, 4 * WIDTH)}`),
+      ...guardLines(review, model, step).map((line) => `    ${line}`),
     ],
     link: linkOf(review, failure),
   };

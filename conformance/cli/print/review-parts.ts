@@ -41,6 +41,18 @@ export function outcomeLines(
   ];
 }
 
+/** The guards of the specification that are false in a step that only the code takes. */
+export function guardLines(
+  { models }: Review,
+  model: string,
+  step: string | null | undefined,
+): readonly string[] {
+  const { refusal } = models.find(({ name }) => name === model) ?? {};
+  return refusal !== undefined && refusal.step === step
+    ? refusal.guards.map((guard) => `false in the specification: ${guard}`)
+    : [];
+}
+
 /** The effects of a step in one version that it does not have in the other. */
 function shown(
   when: string,

@@ -150,9 +150,13 @@ function unchangedText(exhaustive: number, tested: number): string {
     : 'No change was found. This is not exhaustive.';
 }
 
+export function extentOfAgreement({ models, isQuick }: Review): string {
+  return !isQuick && models.every(isSearchedFully) ? 'within the bounds' : 'as far as compared';
+}
+
 function changedText(review: Review): string {
   if (review.models.some(({ unread }) => unread === undefined))
-    return `${actions(review)}; specification and code agree as far as compared.`;
+    return `${actions(review)}; specification and code agree ${extentOfAgreement(review)}.`;
   return changesOf(review).length === 0
     ? 'No steps were compared.'
     : `${actions(review)}; the code was not compared.`;

@@ -36,6 +36,7 @@ import {
   cut,
   type Failure,
   failuresOf,
+  guardLines,
   headline,
   LISTED,
   linkOf,
@@ -122,6 +123,7 @@ export function changeText(
     ...whereLines(example, colors),
     `  ${colors.cyan(example.step)}`,
     ...outcomeLines(example, colors).map((line) => `    ${line}`),
+    ...guardLines(review, model, example.step).map((line) => `    ${line}`),
     ...[...seeText(linkOf(review, change)), ...rules].map((line) => `  ${line}`),
   ].join('\n');
 }

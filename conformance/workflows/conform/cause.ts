@@ -54,6 +54,12 @@ export function causeInSpecification(model: Model, divergence: Divergence): InSp
   };
 }
 
+/** The source of each false guard, if only the code takes the step. */
+export function falseGuardTexts(model: Model, divergence: Divergence): readonly string[] {
+  const refused = refusedStep(divergence);
+  return refused === undefined ? [] : explainedGuards(model, refused).map(({ text }) => text);
+}
+
 interface RefusedStep {
   readonly action: ActionLabel;
   readonly before: readonly number[];

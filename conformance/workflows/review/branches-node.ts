@@ -69,6 +69,21 @@ function lineOf(file: SourceFile, node: Node): number {
   return file.getLineAndCharacterOfPosition(node.getStart(file)).line + 1;
 }
 
+/**
+ * The source of a branch whose line may run without it, such as `?? 0`. Undefined if the branch
+ * is the whole line.
+ */
+export function partOfLine(ts: Compiler, { kind, node }: Branch): string | undefined {
+  const { parent } = node;
+  if (ts.isBinaryExpression(parent) && parent.right === node && isShortCircuit(ts, parent))
+    return `${parent.operatorToken.getText()} ${node.getText()}`;
+
+  const { text } = node.getSourceFile();
+  const start = node.getStart();
+  const beginsLine = text.slice(text.lastIndexOf('\n', start) + 1, start).trim() === '';
+  return beginsLine && kind !== 'expression' && kind !== 'condition' ? undefined : node.getText();
+}
+
 /** An arrow function has its name in the declaration around it. */
 function declarationOf(ts: Compiler, node: Node): Node {
   const { parent } = node;

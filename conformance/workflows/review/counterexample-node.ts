@@ -8,6 +8,7 @@
 import type { Divergence, Keyed } from '../../runner/index.ts';
 import { isChild } from '../../runner/index-node.ts';
 import { uniqueBy } from '../../support/index.ts';
+import { falseGuardTexts } from '../conform/cause.ts';
 import { type Bindings, type Bound, boundAlike, identityIn, withCode } from './bounds-node.ts';
 import type { Changes } from './changes.ts';
 import { differenceIn, divergenceLink } from './check-node.ts';
@@ -37,6 +38,7 @@ export async function explainCounterexample(
     if (alike !== now) return {};
 
     const versions = comparing(old, now, new Labels());
+    noteLikeliestAction(versions, divergence);
     const linkTo: Linker = (_, step) => divergenceLink(job, divergence, step, now, old);
     const canRun = code && ![old, now].some(({ binding }) => isChild(binding));
     const inCode = canRun ? await changesInCode(job, versions, divergence) : undefined;
@@ -45,13 +47,22 @@ export async function explainCounterexample(
       ...(inCode ? shownChanges(versions, 'code', inCode, linkTo) : []),
       ...(inRules ? shownChanges(versions, 'specification', inRules, linkTo) : []),
     ];
+    const { step } = divergence;
+    const refusal = step && { step: step.label, guards: falseGuardTexts(now.model, divergence) };
     return changes.some(({ refuted }) => refuted > 0)
-      ? { changes, difference: undefined }
-      : { changes, ...differenceIn(job, divergence, now, old) };
+      ? { changes, refusal, difference: undefined }
+      : { changes, refusal, ...differenceIn(job, divergence, now, old) };
   } catch {
     // The old version does not run, which cannot undo the difference.
     return {};
   }
+}
+
+/** No action explains a wrong event of a pure binding, but the check has found the likeliest. */
+function noteLikeliestAction({ now, labels }: Comparing, { kind, step, source }: Divergence): void {
+  const isInferred = now.binding.open(({ sides }) => sides !== undefined);
+  if (isInferred && kind === 'code-only' && step?.action && source?.action !== undefined)
+    labels.noteTaken(source.action, step.action.name);
 }
 
 function changesInSpecification(

@@ -98,13 +98,29 @@ export function shownChanges(
     // The explorer knows the specification's steps, but not the code's own actions.
     const step = versions.labels.stepText(nearest.label);
     const difference = differenceOf(side, change.kind, nearest.isRefuted, { ...example, step });
-    return { side, ...change, example, link: linkTo?.(way, difference) };
+    const names = namesOfChange(versions, change.action, way, nearest);
+    return { side, ...change, ...names, example, link: linkTo?.(way, difference) };
   });
   if (initial === undefined) return inSteps;
 
   const example = shownInitial({ heap: versions.now.model.heap, ...versions }, initial);
   const counts = { kind: 'elsewhere', steps: 1, refuted: 0 } as const;
   return [{ side, action: example.step, ...counts, example, link: undefined }, ...inSteps];
+}
+
+/**
+ * The versions of a pure binding are compared event by event. A change gets the name of the event's
+ * action, so that it is shown with that rule, and counts once if the rule has changed too.
+ */
+function namesOfChange(
+  { labels }: Comparing,
+  event: string,
+  { states }: Way,
+  { before, after }: Results,
+): Pick<ModelChange, 'action' | 'event'> {
+  const isSilent = [...before, ...after].every((to) => to === REFUSED || to === states.at(-1));
+  const action = isSilent ? undefined : labels.actionOf(event);
+  return action === undefined || action === event ? { action: event } : { action, event };
 }
 
 function shownExample(

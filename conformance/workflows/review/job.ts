@@ -123,6 +123,8 @@ export const NOT_CHECKED_OUT =
 export interface ModelChange extends Omit<Change, 'nearest'> {
   /** `both` means that code and specification agree in each version, so both changed alike. */
   readonly side: 'code' | 'specification' | 'both';
+  /** The type of the pure binding's event that takes the action, if their names differ. */
+  readonly event?: string;
   readonly example: ShownExample;
   /** Opens the state before the step in the explorer. */
   readonly link: StateLink | undefined;
@@ -177,6 +179,8 @@ export interface ModelReview {
   readonly disputedAction?: string | undefined;
   /** The part of the state before that difference that concerns the acting process. */
   readonly actingState?: readonly string[] | undefined;
+  /** The step of that difference and its false guards, if only the code takes it. */
+  readonly refusal?: { readonly step: string; readonly guards: readonly string[] } | undefined;
   /** If a test has found that difference, the report that `conform` prints for it. */
   readonly details?: string | undefined;
   readonly seconds: number;

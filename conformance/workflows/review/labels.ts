@@ -18,6 +18,8 @@ export class Labels {
   private readonly calls: Call[] = [];
   private readonly numbers: Map<string, number> = new Map();
   private readonly steps: Map<number, number> = new Map();
+  /** For each type of a pure binding's events, the actions that it takes in any version. */
+  private readonly taken: Map<string, Set<string>> = new Map();
 
   /** @param text identifies the step, if it is more than the call */
   of(call: Call, text: string = callText(call.action, call.parameters)): number {
@@ -32,6 +34,16 @@ export class Labels {
     const label = this.of(this.callOf(step), oneLine(`${this.texts[step]} with ${fields}`));
     this.steps.set(label, step);
     return label;
+  }
+
+  noteTaken(event: string, action: string): void {
+    getOrCompute(this.taken, event, () => new Set()).add(action);
+  }
+
+  /** The action of the specification that an event takes, unless it takes none or several. */
+  actionOf(event: string): string | undefined {
+    const [only, ...others] = this.taken.get(event) ?? [];
+    return others.length === 0 ? only : undefined;
   }
 
   /** The text of a label, without the fields that `ofAction` adds. */

@@ -107,7 +107,7 @@ function locator(binding: AnyBinding, home: string): Locate {
   return (action) => {
     try {
       const { file, name = action } = binding.open((typed) => typed.source(action));
-      return { file: posix.join(home, file), name };
+      return { file: file && posix.join(home, file), name };
     } catch {
       // A binding's `source` may reject a definition that is not an action.
       return undefined;

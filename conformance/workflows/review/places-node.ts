@@ -163,7 +163,7 @@ function pieceOf({ name, loc, body }: OpSym, folder: string): Piece {
   };
 }
 
-/** Where a binding says that the code of an action is. */
+/** Where a binding says that the code of an action is. The file is empty without a `source`. */
 export type Locate = (
   action: string,
 ) => { readonly file: string; readonly name: string } | undefined;
@@ -211,9 +211,13 @@ export function piecesOf(
 ): Pieces {
   const all = [...declarations.flatMap((one) => one.members ?? one), ...functions];
   const members = [...declarations.flatMap((one) => one.members?.slice(1) ?? []), ...functions];
+  const topLevel = declarations.filter((one) => one.members === undefined);
   const implementation = (name: string): Declaration | undefined => {
-    const [only, ...others] = findByAnySpelling(members, name);
-    return located(all, locate(name)) ?? (others.length === 0 ? only : undefined);
+    const source = locate(name);
+    const methods = findByAnySpelling(members, name);
+    const isAnywhere = methods.length === 0 && source?.file === '';
+    const [only, ...others] = isAnywhere ? findByAnySpelling(topLevel, name) : methods;
+    return located(all, source) ?? (others.length === 0 ? only : undefined);
   };
   const implemented = groupBy([...defined], implementation);
   const nameOf = (one: Declaration): string => {
@@ -253,11 +257,16 @@ export function counterparts(pairing: Pairing): readonly Counterpart[] {
 /**
  * An action's rule and code, even if they are unchanged, followed by the changed helpers that they
  * use.
+ * @param event the type of the event that takes the action
  */
-export function counterpartsFor(pairing: Pairing, action: string): readonly Counterpart[] {
+export function counterpartsFor(
+  pairing: Pairing,
+  action: string,
+  event?: string,
+): readonly Counterpart[] {
   const { code, specification, locate } = pairing;
   const source = located([...code[1].values()].flat(), locate(action));
-  const [named = action] =
+  const [named = reducerOf(event, action, code) ?? action] =
     [...code[1]].find(([, pieces]) => source !== undefined && pieces.includes(source)) ?? [];
   // A binding of events names one function for all actions, which calls the action's own function.
   const own = code[1].has(action) && mentionedBy(named, code[1]).has(action) ? action : named;
@@ -265,6 +274,16 @@ export function counterpartsFor(pairing: Pairing, action: string): readonly Coun
   const isHelper = ({ name, usedBy }: Counterpart): boolean =>
     name !== action && name !== own && (used.has(name) || usedBy.includes(action));
   return [...paired(pairing, action, own), ...counterparts(pairing).filter(isHelper)];
+}
+
+/** For an action without a function of its own, the only edited function that names its event. */
+function reducerOf(event: string | undefined, action: string, code: Versions): string | undefined {
+  if (event === undefined || code[1].has(action)) return undefined;
+  const namesEvent = (line: string): boolean => line.split(/['"`]/).includes(event);
+  const [only, ...others] = [...code[1].keys()].filter((name) =>
+    sidesOf(name, code).some((side) => hasChanged(side) && side.lines.some(namesEvent)),
+  );
+  return others.length === 0 ? only : undefined;
 }
 
 /**

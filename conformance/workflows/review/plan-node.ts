@@ -47,7 +47,7 @@ export interface Plan {
   /** The changed functions and definitions. */
   readonly counterparts: readonly Counterpart[];
   /** An action's rule and code, and the changed helpers that they use. */
-  counterpartsFor(binding: string, action: string): readonly Counterpart[];
+  counterpartsFor(binding: string, action: string, event?: string): readonly Counterpart[];
   apart(reviewed: readonly ModelReview[]): readonly UntestedPairs[];
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
@@ -127,9 +127,9 @@ export function planReview(
         apartOf(binding, now.constants, after.loaded.home, reviewed, edited),
       ),
     counterparts: edited,
-    counterpartsFor: (binding, action) =>
+    counterpartsFor: (binding, action, event) =>
       found.flatMap(({ title, pairing }) =>
-        title === binding ? counterpartsFor(pairing, action) : [],
+        title === binding ? counterpartsFor(pairing, action, event) : [],
       ),
     besides: scope.besides,
     isChanged,

@@ -97,7 +97,9 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
         (one) => one.action === change.action && one.kind === change.kind,
       );
       const steps =
-        earlier === change ? change.steps : Math.max(0, change.steps - (earlier?.steps ?? 0));
+        earlier?.side === change.side
+          ? change.steps
+          : Math.max(0, change.steps - (earlier?.steps ?? 0));
       found.set(key, {
         ...nearest,
         sides: [...new Set([...(known?.sides ?? []), ...SIDES[change.side]])],
@@ -165,10 +167,11 @@ export async function runReview(
       checks: [...removedFromBindings(models), ...plan.checks],
       notRun: [...dropped, ...plan.notRun],
       counterparts: plan.counterparts.map(fromHere),
-      counterpartsFor: (name, action) =>
-        plan
-          .counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action)
-          .map(fromHere),
+      counterpartsFor(name, action) {
+        const { binding = '', changes = [] } = models.find((one) => one.name === name) ?? {};
+        const event = changes.find((one) => one.action === action && one.event)?.event;
+        return plan.counterpartsFor(binding, action, event).map(fromHere);
+      },
       besides: plan.besides.map((file) => repository.fromHere(file)),
       mutants: mutants.map((mutant) => ({ ...mutant, file: repository.fromHere(mutant.file) })),
       moreMutants,

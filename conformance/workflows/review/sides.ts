@@ -174,6 +174,8 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private labelOf(c: CodeSuccessor<S, A>): number {
     const { steps, text } = c.claim;
     const [first] = steps;
+    if (this.sides.isInferred)
+      for (const { name } of steps) this.labels.noteTaken(c.action.type, name);
     // The actions of a stateful system name messages, which another version may rename.
     if (this.sides.running !== undefined && first !== undefined)
       return this.labels.of(this.specCall(first.label, first.name), text);

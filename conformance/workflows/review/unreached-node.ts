@@ -12,8 +12,15 @@ import { join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { titleOf } from '../../runner/index.ts';
+import { oneLine, truncate } from '../../support/index.ts';
 import { OWN_ENTRY } from './affected-node.ts';
-import { type Branch, branchesIn, changedBranches, withProbes } from './branches-node.ts';
+import {
+  type Branch,
+  branchesIn,
+  changedBranches,
+  partOfLine,
+  withProbes,
+} from './branches-node.ts';
 import type { Compile } from './compiled-node.ts';
 import { Constants } from './constants-node.ts';
 import type { ModelReview } from './job.ts';
@@ -28,6 +35,8 @@ export interface Unreached {
   /** The line in the old version if the branch was removed, and otherwise in the new one. */
   readonly line: number;
   readonly isRemoved: boolean;
+  /** The beginning of the code that has not run, if the rest of its line may have run. */
+  readonly part?: string;
   /** Set for a condition that was evaluated, but never had this value. */
   readonly never?: boolean;
   /** Set if the branch reads an edited constant, which may be in another file. */
@@ -51,6 +60,8 @@ interface ComparedFile extends ReturnType<typeof changedBranches> {
   readonly old: readonly Branch[];
   readonly now: readonly Branch[];
 }
+
+const MAX_PART = 30;
 
 const SCRIPT = /(?<!\.d)\.[cm]?[jt]sx?$/;
 
@@ -128,7 +139,8 @@ export class Edits {
 
   unreached(models: readonly ModelReview[]): readonly Unreached[] {
     const reached = new Set(models.flatMap((model) => model.reached ?? []));
-    return this.edits.flatMap(({ id, file, version, constant, branch: { kind, line } }) => {
+    return this.edits.flatMap(({ id, file, version, constant, branch }) => {
+      const { kind, line } = branch;
       const place = {
         file,
         line,
@@ -137,7 +149,10 @@ export class Edits {
       };
       const wasTrue = reached.has(id);
       const wasFalse = reached.has(id + 1);
-      if (!wasTrue && !wasFalse) return place;
+      if (!wasTrue && !wasFalse) {
+        const part = partOfLine(this.ts, branch);
+        return { ...place, ...(part && { part: truncate(oneLine(part), MAX_PART) }) };
+      }
       return kind === 'condition' && wasTrue !== wasFalse ? { ...place, never: wasFalse } : [];
     });
   }

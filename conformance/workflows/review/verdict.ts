@@ -77,13 +77,14 @@ export function unreachedIn(review: Review): readonly Unreached[] {
 }
 
 function unreachedText(places: readonly [Unreached, ...Unreached[]]): string {
-  const [{ file, line, isRemoved, never, constant }] = places;
+  const [{ file, line, isRemoved, part, never, constant }] = places;
   const place = `${isRemoved ? 'the old ' : ''}line ${line}${constant === undefined ? '' : ` of ${file}`}`;
   // An edited line is in both versions, perhaps with different numbers, so only one version counts.
   const { size } = new Set(
     places.filter((one) => one.isRemoved === isRemoved).map((one) => one.line),
   );
   const more = size > 1 ? ` (and ${counted(size - 1, 'more line')})` : '';
-  const lack = never === undefined ? `runs ${place}` : `makes a condition in ${place} ${never}`;
+  const code = part === undefined ? place : `\`${part}\` in ${place}`;
+  const lack = never === undefined ? `runs ${code}` : `makes a condition in ${place} ${never}`;
   return `the edit of ${constant ?? file}, because no model ${lack}${more}`;
 }

@@ -64,8 +64,14 @@ test("a bug in a helper is shown once, with only the acting lamp's state", async
 
 test('a matching change of both sides says that they agree', async () => {
   const { out } = await review(lamps(HELPER_BUG, ['Lamps.tla', 'n <= 3', 'n < 3']));
-  expect(out).toMatch(/^.*; rule and code agree as far as compared\n.*\+ Fits.*\+ +return n < 3/s);
+  expect(out).toMatch(/^.*; rule and code agree within the bounds\n.*\+ Fits.*\+ +return n < 3/s);
   expect(out).toMatch(/^CHANGED/m);
+});
+
+test('a matching change that is compared only in part says so', async () => {
+  const project = lamps(HELPER_BUG, ['Lamps.tla', 'n <= 3', 'n < 3']);
+  project.edit(['binding.js', '  read:', "  key: () => '',\n  read:"]);
+  expect((await review(project, '--quick')).out).toMatch(/^CHANGED.*agree as far as compared/m);
 });
 
 test.each<[string, readonly Edit[], readonly string[], string]>([

@@ -41,6 +41,16 @@ const DESCRIPTION: Edit = ['knob.ts', 'a knob', 'a dial'];
 test.each<[string, Edit, string]>([
   ['a method that no model calls', DESCRIPTION, 'no model runs line 9'],
   [
+    'a default that no model needs',
+    ['knob.ts', '% size', '% (size ?? 1)'],
+    'no model runs `?? 1` in line 6',
+  ],
+  [
+    'a statement behind a guard on its line',
+    ['knob.ts', "new RangeError('too large')", 'size'],
+    'no model runs `throw size;` in line 5',
+  ],
+  [
     'a bug at every 5,000th call',
     ['knob.ts', STEP, `if (++this.turns % 5000 === 0) return;\n${STEP}`],
     'no model makes a condition in line 6 true',
