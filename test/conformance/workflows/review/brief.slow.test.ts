@@ -68,12 +68,6 @@ test('a matching change of both sides says that they agree', async () => {
   expect(out).toMatch(/^CHANGED/m);
 });
 
-test('a matching change that is compared only in part says so', async () => {
-  const project = lamps(HELPER_BUG, ['Lamps.tla', 'n <= 3', 'n < 3']);
-  project.edit(['binding.js', '  read:', "  key: () => '',\n  read:"]);
-  expect((await review(project, '--quick')).out).toMatch(/^CHANGED.*agree as far as compared/m);
-});
-
 test.each<[string, readonly Edit[], readonly string[], string]>([
   ['alone', [], [], 'no difference between rule and code was found'],
   ['beside a bug', [HELPER_BUG], [], 'rule and code were not fully compared'],
@@ -107,7 +101,9 @@ test('a quick review never says that the behaviour is unchanged', async () => {
 
 test('a quick review still reports a weakened check', async () => {
   const project = new Dial().commit().edit(['Dial.cfg', 'Safe Nested', 'Safe']);
-  expect((await review(project, '--quick')).out).toMatch(/^CHANGED.*not fully compared/m);
+  expect((await review(project, '--quick')).out).toMatch(
+    /^CHANGED.*not fully compared.*agree as far as compared/m,
+  );
 });
 
 test('an edited action that no model takes is not compared, as in conform', async () => {
