@@ -16,15 +16,10 @@ const SEEDS = 100;
 
 /** Each has a folder in `SOURCES`. */
 const LIBRARIES = [
-  // `waitForUnlock` returns while the lock is held.
   { name: 'async-mutex', buggy: '0.3.2', fixed: '0.4.0' },
-  // The strict mode exceeds its limit.
   { name: 'p-throttle', buggy: '8.0.0', fixed: '8.1.0' },
-  // A change of `concurrency` is not applied.
   { name: 'fastq', buggy: '1.16.0', fixed: '1.17.0' },
-  // An entry that `get` has renewed is never purged.
   { name: 'lru-cache', buggy: '11.2.6', fixed: '11.2.7' },
-  // `clear` skips a resource that is being created.
   { name: 'generic-pool', buggy: '3.5.0', fixed: '3.6.0' },
 ] as const;
 

@@ -29,9 +29,9 @@ const restart = (s: Sender): Sender => ({ ...s, acked: 0 });
 function run(
   step: (s: Sender, event: Event) => Result,
   {
-    steps,
+    steps = () => undefined,
     next = 'Receive',
-  }: { steps?: (event: Event) => [] | Event[] | undefined; next?: string },
+  }: { steps?: (event: Event) => { type: string }[] | undefined; next?: string },
 ) {
   folder.write(
     module(
@@ -47,10 +47,10 @@ Next == Write \/ Restart \/ ${next}`,
     ),
   );
   const events = [{ type: 'write' }, { type: 'tick' }];
-  const code = { init: () => ({ sent: 0, acked: 0 }), step, events, restart };
+  const code = { init: () => ({ sent: 0, acked: 0 }), step, events, restart, steps };
   return check(folder, {
     spec: 'Acks.tla',
-    roles: () => ({ sender: role('s', { ...code, ...(steps && { steps }) }) }),
+    roles: () => ({ sender: role('s', code) }),
     read: ({ sender }: { sender: Sender }, msgs: Event[]) => ({
       ...sender,
       msgs: msgs.map(({ n }) => n),
