@@ -1,4 +1,4 @@
-/** A review pairs the code of a pure binding with the specification, although it has no `source`. */
+/** A review pairs the code of a pure binding with its rules, even without a `source`. */
 import { expect, test } from 'vitest';
 import { Dial, type Edit, reviewArgs } from './support.ts';
 
