@@ -2,27 +2,16 @@
 import type { JSX } from 'preact';
 import { useCallback, useMemo, useState } from 'preact/hooks';
 import { positionsIn } from '../api/board.ts';
-import type { BugPage } from '../api/bug-page.ts';
 import type { Link } from '../api/link.ts';
 import { keyOf, pathTo } from '../api/path.ts';
-import type {
-  About,
-  GuidedStory,
-  Library,
-  LogsSubject,
-  Path,
-  Rule,
-  Session,
-  Step,
-  View,
-} from '../api/types.ts';
+import type { About, Path, Rule, Session, Step, View } from '../api/types.ts';
 import { sharedFragment, useAddress } from './address.ts';
 import { BugBanner } from './bug.tsx';
 import { Headline } from './failure.tsx';
 import { GuidedBanner, isOnChapter } from './guided-story.tsx';
 import { Initials } from './initials.tsx';
 import { type Command, Help, useKeys } from './keys.tsx';
-import { fingerprintOf } from './open.ts';
+import { fingerprintOf, type Opened } from './open.ts';
 import { Player, type Playing, usePlaying } from './player.tsx';
 import { Properties } from './properties.tsx';
 import { type Reported, withReported } from './reported.ts';
@@ -33,31 +22,10 @@ import { SpaceTime } from './space-time.tsx';
 import { Stage } from './stage.tsx';
 import { Steps } from './steps.tsx';
 import { Toolbar } from './toolbar.tsx';
-import { type Beginning, carried, START, type Travel, useTravel } from './trail.ts';
+import { carried, START, type Travel, useTravel } from './trail.ts';
 import { usualRun } from './usual-run.ts';
 import { Variables } from './variables.tsx';
 import { Why } from './why.tsx';
-
-/** The open session and the position at which the page starts. */
-export interface Opened extends Beginning {
-  readonly library: Library;
-  readonly session: Session;
-  /** The subject as the address has it. */
-  readonly subject: string;
-  readonly story: GuidedStory | undefined;
-  /** Whether this is the story's second chapter, which shows the fix. */
-  readonly isCure: boolean;
-  /** Something to say about how it was opened. */
-  readonly notice: string | undefined;
-  /** Whether the notice says that something failed. */
-  readonly isRefused?: boolean;
-  /** The logs with their contents, from which another group can be opened. */
-  readonly logs?: LogsSubject;
-  /** The step that the link points at, or that a trace cannot take. */
-  readonly reported?: Reported | undefined;
-  /** Set on the page of a reported bug. */
-  readonly bug?: BugPage;
-}
 
 /** Steps that one random walk takes. */
 const WALK = 10;

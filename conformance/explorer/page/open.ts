@@ -7,6 +7,7 @@ import { pathTo } from '../api/path.ts';
 import type {
   Chapter,
   Counterexample,
+  GuidedStory,
   Library,
   LogsSubject,
   Path,
@@ -15,12 +16,32 @@ import type {
   SpecSubject,
   TextFile,
 } from '../api/types.ts';
-import type { Opened } from './explorer.tsx';
 import { firstCaptioned } from './guided-story.tsx';
 import { localCommand } from './hosted.ts';
-import { reportedAt, reportedBy } from './reported.ts';
-import { START } from './trail.ts';
+import { type Reported, reportedAt, reportedBy } from './reported.ts';
+import { type Beginning, START } from './trail.ts';
 import { usualFirst } from './usual.ts';
+
+/** The open session and the position at which the page starts. */
+export interface Opened extends Beginning {
+  readonly library: Library;
+  readonly session: Session;
+  /** The subject as the address has it. */
+  readonly subject: string;
+  readonly story: GuidedStory | undefined;
+  /** Whether this is the story's second chapter, which shows the fix. */
+  readonly isCure: boolean;
+  /** Something to say about how it was opened. */
+  readonly notice: string | undefined;
+  /** Whether the notice says that something failed. */
+  readonly isRefused?: boolean;
+  /** The logs with their contents, from which another group can be opened. */
+  readonly logs?: LogsSubject;
+  /** The step that the link points at, or that a trace cannot take. */
+  readonly reported?: Reported | undefined;
+  /** Set on the page of a reported bug. */
+  readonly bug?: BugPage;
+}
 
 /** Opens the subject of a link at the state in which the link was made. */
 export async function openLink(

@@ -17,7 +17,7 @@ import {
 } from './drafts.ts';
 import { type Editing, useEditing } from './editing.ts';
 import { PLUSCAL_EXAMPLE, TLA_EXAMPLE } from './examples.ts';
-import type { Opened } from './explorer.tsx';
+import type { Opened } from './open.ts';
 import { openTyped } from './open.ts';
 import { ShareButton, useShare } from './share.tsx';
 import { Verdict } from './verdict.tsx';
