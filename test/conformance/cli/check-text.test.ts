@@ -39,7 +39,7 @@ describe('text output', () => {
   it('a printed counterexample shows a sent message as an arrow from sender to receiver', async () => {
     const body = [
       'Init == x = [p \\in {"a", "b"} |-> 0] /\\ net = {}',
-      'Send(p) == x\' = [x EXCEPT ![p] = 1] /\\ net\' = net \\cup {[type |-> "Vote", to |-> "b", term |-> 1]}',
+      'Send(p) == x\' = [x EXCEPT ![p] = 1] /\\ net\' = net \\cup {[type |-> "Vote", from |-> p, to |-> "b", term |-> 1]}',
       'Next == Send("a")',
       'Few == net = {}',
     ];
