@@ -284,10 +284,7 @@ function originText(
       ...(fitsBroken === false ? [OUTDATED] : []),
     ];
   if (fitsBug !== undefined)
-    return [
-      OUTDATED,
-      `If the trace comes from ${fitsBug} instead, add --config ${fitsBug}`,
-    ];
+    return [OUTDATED, `If the trace comes from ${fitsBug} instead, add --config ${fitsBug}`];
   const search =
     tried === undefined || tried < 2
       ? []
