@@ -132,8 +132,10 @@ test.each(
     ] as const
   ).flatMap((bug) => [4, 61, 79].map((at) => [bug, at] as const)),
 )('finds a node that %s, only at the count %i', async (bug, at) => {
+  // Node `a` reaches a count with step 4 * count - 7, and keeps it before the next four steps.
+  const steps = [6, 5, 4, 3].map((less) => 4 * at - less);
   await expect(peers(bug, at).replay(80)).rejects.toThrow(
-    new RegExp(`before step.*count += \\[a \\|-> ${at},.*DIVERGENT`, 's'),
+    new RegExp(`> (${steps.join('|')})  a: [^\\n]*<- the wrong step.*DIVERGENT`, 's'),
   );
 });
 
