@@ -144,6 +144,25 @@ function roughly(seconds: number): string {
   return minutes < 100 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
 }
 
+/** The states per second, and the moment at which that was measured. */
+interface Speed extends Pick<LockstepProgress, 'states' | 'seconds'> {
+  readonly rate?: number;
+}
+
+/** Some searches count their states in batches, so a shorter period often has none. */
+const SPEED_SECONDS = 1;
+
+function speedAt(
+  { states, seconds }: LockstepProgress,
+  before: Speed = { states: 0, seconds: 0 },
+): Speed {
+  // A job may have several searches, and each counts from zero.
+  if (states < before.states || seconds < before.seconds) return { states, seconds };
+  const since = seconds - before.seconds;
+  if (since < SPEED_SECONDS) return before;
+  return { states, seconds, rate: (states - before.states) / since };
+}
+
 /** The recorded number of states of each model, by name. */
 export type Searches = ReadonlyMap<string, number | undefined>;
 
@@ -154,10 +173,10 @@ export class Board {
   readonly line: SteadyLine;
   private readonly io: Io;
   private readonly searches: Searches;
-  /** The latest progress of each search, with its recent number of states per second. */
+  /** The latest progress of each search. */
   private readonly running: Map<
     string,
-    (LockstepProgress & { readonly rate: number | undefined }) | undefined
+    (LockstepProgress & { readonly speed: Speed }) | undefined
   > = new Map();
   private readonly ended: Set<string> = new Set();
   private readonly seconds: () => number = stopwatch();
@@ -177,13 +196,8 @@ export class Board {
   }
 
   update(name: string, progress: LockstepProgress | undefined): void {
-    const before = this.running.get(name);
-    const since = (progress?.seconds ?? 0) - (before?.seconds ?? 0);
-    const rate =
-      progress === undefined || since <= 0
-        ? undefined
-        : (progress.states - (before?.states ?? 0)) / since;
-    this.running.set(name, progress && { ...progress, rate });
+    const before = this.running.get(name)?.speed;
+    this.running.set(name, progress && { ...progress, speed: speedAt(progress, before) });
     this.line.update();
   }
 
@@ -204,7 +218,8 @@ export class Board {
       if (progress === undefined) return `${name} starts`;
       if (progress.activity !== undefined)
         return isShort ? progress.activity : `${name} ${progress.activity}`;
-      return `${name} ${counted(progress.states, 'state')}${progress.rate === undefined || isShort ? '' : `, ${grouped(progress.rate)}/s`}`;
+      const { rate } = progress.speed;
+      return `${name} ${counted(progress.states, 'state')}${rate === undefined || isShort ? '' : `, ${grouped(rate)}/s`}`;
     });
     const total = isShort ? `/${grouped(searches.size)}` : ` of ${counted(searches.size, 'model')}`;
     const text = [

@@ -69,6 +69,20 @@ describe('on a terminal', () => {
     );
   });
 
+  it.each([
+    ['keeps its speed between two batches of states', 600, 2.1, '600 states, 300/s'],
+    ['shows no speed when a second search starts', 5, 0.1, '5 states'],
+    ['shows that a search has stalled', 600, 4, '600 states, 0/s'],
+  ])('the progress line %s', (_, states, seconds, expected) => {
+    const board = new Board(io(true), new Map([['a/m', undefined]]));
+    const progress = { states: 600, transitions: 0, depth: 3, queue: 0, seconds: 2 };
+    board.update('a/m', progress);
+    board.update('a/m', { ...progress, states, seconds });
+    board.line.show();
+    board.line.end();
+    expect(said.at(-2)).toContain(`a/m ${expected} ·`);
+  });
+
   it('on a terminal, the progress line is redrawn on a timer even without updates', () => {
     const line = steadyLine(io(true), () => `${performance.now()} ms`);
     line.show();
