@@ -54,6 +54,8 @@ it.for([
     const mix = { ...EVENTFUL, changes: 1, spares: 1 };
     const page = await explorer.open(ctx, '');
     await drop(page, ...filesOf(await tracedRun({ protocol, seed: 3, steps: 900, mix })));
+    // The start page has a stage too, and stays while the logs are read.
+    await button(page, 'Search').waitFor();
     const stage = page.locator('.stage');
     expect(await stage.textContent()).toContain('The voting members are n1, n2 (');
     await search(page, isChanged);
