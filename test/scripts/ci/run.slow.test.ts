@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, cpSync, existsSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -115,6 +116,12 @@ it.each([
 ])('%s fails if .ci/%s fails', (_, name, args) => {
   folder.write({ [`clone/.ci/${name}`]: '#!/bin/sh\nexit 1\n' });
   expect(ci(args)).toMatchObject({ code: 1, out: expect.stringContaining(`FAILED step ${name} `) });
+});
+
+it('runs the tests on Node 26 at normal priority, so that other steps cannot make them time out', () => {
+  folder.write({ 'clone/.ci/as-user': '#!/bin/sh\nnode -p "os.getPriority()" >../priority\n' });
+  expect(ci(['--full']).code).toBe(0);
+  expect(Number(folder.read('priority'))).toBe(getPriority());
 });
 
 describe('--only', () => {
