@@ -183,6 +183,8 @@ export interface Driver {
    * possible.
    */
   readonly isUnprovable?: boolean;
+  /** True once a call has returned a value that `returns` does not compare. */
+  readonly hasResults?: boolean;
   /** Helps to read a difference. Each line is a remark of its own. */
   readonly note?: string | undefined;
   /** True if the kept system has a timer that no call awaits, and no action fires. */
@@ -242,6 +244,16 @@ export interface Setting {
   readonly timeout: number;
   /** Names an action as the specification does. It is absent if there is no specification. */
   readonly actionText?: (action: Action) => string;
+  readonly watcher?: ResultWatcher | undefined;
+}
+
+/** Sees what the calls of a JavaScript system return, so that a review can compare two versions. */
+export interface ResultWatcher {
+  /** Selects the numbers that `Math.random` gives to the next system. Checks use 0. */
+  readonly seed: number;
+  onCreate(system: unknown): void;
+  /** Called when a handler has returned, and when a call that it gave to `world.calls` has ended. */
+  onResult(call: Action, value: unknown): void;
 }
 
 /** The settings of the scheduler for one search. */

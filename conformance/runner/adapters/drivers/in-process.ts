@@ -151,6 +151,10 @@ export class InProcess implements Driver, SequenceDriver {
     return this.seen.isAsync;
   }
 
+  get hasResults(): boolean {
+    return this.seen.returning.size > 0 || this.seen.hasTrackedResult;
+  }
+
   get isUnprovable(): boolean {
     const { isVirtual, overlap } = this.scheduling;
     return isVirtual && (this.isAsync || this.seen.usesClock || overlap !== undefined);
@@ -580,15 +584,16 @@ export class InProcess implements Driver, SequenceDriver {
       result,
     };
     this.alive.push(instance);
+    this.setting.watcher?.onCreate(instance.system);
     for (const action of path) yield* this.step(instance, action);
     return instance;
   }
 
   private schedulerFor(around: () => Surroundings, isPatient: boolean = false): Scheduler {
     const { scheduling: settings, context, seen } = this;
-    const actionText = this.setting.actionText ?? plainActionText;
+    const { actionText = plainActionText, watcher } = this.setting;
     const choose = (): boolean => around().world.choose([false, true]);
-    return new Scheduler({ settings, context, seen, actionText }, choose, isPatient);
+    return new Scheduler({ settings, context, seen, actionText, watcher }, choose, isPatient);
   }
 
   /** Makes one step of the scheduler. */

@@ -62,17 +62,20 @@ export class TrackedCalls<T> implements Calls<T> {
     if (this.phaseOf(client) !== 'free') return void this.scheduler().skip();
     const names = merged(this.names, own);
     this.set(client, 'pending', names.pending);
-    const run = async (): Promise<void> => {
+    const run = async (): Promise<unknown> => {
       try {
+        const value = await call();
         this.set(
           client,
           names.resolved === names.idle ? 'free' : 'resolved',
           names.resolved,
-          await call(),
+          value,
         );
+        return value;
       } catch (error) {
         if (!('rejected' in names) || error instanceof TlaError) throw error;
         this.set(client, 'free', names.rejected);
+        return { rejected: error };
       }
     };
     this.scheduler().track(run());

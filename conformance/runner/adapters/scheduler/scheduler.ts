@@ -15,7 +15,7 @@
  * then waits for a later action.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
-import { TlaError } from '../../../checker/index.ts';
+import { Random, TlaError } from '../../../checker/index.ts';
 import { grouped, messageOf, truncate } from '../../../support/index.ts';
 import { isNotWritten } from '../../compare/binding.ts';
 import { toJson } from '../../compare/to-json.ts';
@@ -24,6 +24,7 @@ import {
   BACKGROUND,
   type Effects,
   type Json,
+  type ResultWatcher,
   type Scheduling,
 } from '../contract/contract.ts';
 import { UNCHANGED } from '../contract/returns.ts';
@@ -90,10 +91,11 @@ export interface Shared {
   readonly context: AsyncLocalStorage<Context>;
   readonly seen: Seen;
   readonly actionText: ActionText;
+  readonly watcher?: ResultWatcher | undefined;
 }
 
 export class Scheduler implements Interceptor, Stepper {
-  readonly clock: Clock = new Clock();
+  readonly clock: Clock;
   readonly settings: Scheduling;
   /** With `returns`, the result of the last call that had one. */
   result: Json | undefined;
@@ -102,6 +104,7 @@ export class Scheduler implements Interceptor, Stepper {
   /** Outside of steps, as in `create` and `read`, wrapped calls run at once. */
   isInStep = false;
   private readonly context: AsyncLocalStorage<Context>;
+  private readonly watcher: ResultWatcher | undefined;
   private readonly tasks: Tasks;
   private readonly held: HeldCalls;
   private readonly ioWait: Patience;
@@ -125,11 +128,13 @@ export class Scheduler implements Interceptor, Stepper {
    * @param isPatient true to wait longer for real I/O
    */
   constructor(
-    { settings, context, seen, actionText }: Shared,
+    { settings, context, seen, actionText, watcher }: Shared,
     choose: () => boolean,
     isPatient: boolean = false,
   ) {
     const { overlap, lateness } = settings;
+    this.clock = new Clock(Random.forRun(1, watcher?.seed ?? 0));
+    this.watcher = watcher;
     this.tasks = new Tasks(actionText);
     this.held = new HeldCalls(this.clock, context);
     this.ioWait = new Patience(this.tasks, this.held, seen.outlasting, isPatient);
@@ -249,7 +254,9 @@ export class Scheduler implements Interceptor, Stepper {
     if (isPromise(made) || system.hasCallbacks()) this.noteCallbacks();
     const end = (value: unknown): void => {
       task.isPending = false;
-      if (value === UNCHANGED || (made !== undefined && made === step.advanced)) return;
+      const hasNoResult = value === UNCHANGED || (made !== undefined && made === step.advanced);
+      this.watcher?.onResult(action, hasNoResult ? undefined : value);
+      if (hasNoResult) return;
       if (settings.comparesResults) task.result = toJson(value, `The result of ${action.type}`);
       else if (value !== undefined) seen.returning.add(action.type);
     };
@@ -269,10 +276,12 @@ export class Scheduler implements Interceptor, Stepper {
   }
 
   /** Makes a call of `world.calls` a part of the current task. */
-  track(call: Promise<void>): void {
+  track(call: Promise<unknown>): void {
     const task = this.currentTask();
-    const end = (): void => {
+    const end = (outcome: unknown): void => {
       task.tracked -= 1;
+      this.seen.hasTrackedResult ||= outcome !== undefined;
+      this.watcher?.onResult(task.action, outcome);
     };
     task.tracked += 1;
     void this.watched(task, call.then(end));

@@ -56,6 +56,8 @@ export class Seen {
   readonly ticks: Set<string> = new Set();
   readonly returning: Set<string> = new Set();
   readonly waiting: Set<string> = new Set();
+  /** Whether a call of `world.calls` has given a value or an error. */
+  hasTrackedResult = false;
   /** The types of the actions whose handler has called `world.skip`. */
   readonly heldBack: Set<string> = new Set();
 
@@ -112,7 +114,8 @@ export class Seen {
   notCompared(): readonly string[] {
     const { returning, waiting } = this;
     return [
-      returning.size > 0 && `comparing the results of ${namesIn(returning)} (\`returns\`)`,
+      returning.size > 0 &&
+        `comparing the results of ${namesIn(returning)} with the specification (\`returns\`)`,
       waiting.size > 0 && `${WAITING_CALLS} ${namesIn(waiting)} return, unless \`read\` shows it`,
     ].filter((text) => text !== false);
   }
