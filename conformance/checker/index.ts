@@ -139,6 +139,7 @@ export {
   type Progress,
   summarizeCoverage,
   type Trace,
+  type UntestedFormula,
   type VacuityWarning,
   type Verdict,
   wantsCoverage,

@@ -17,7 +17,6 @@ import { drawConstants } from '../compile/program/evaluate.ts';
 import { compileProgram, isTrue, type Program } from '../compile/program/program.ts';
 import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/runtime/layout.ts';
 import { type Model, type Named, withoutProperties } from '../semantics/model.ts';
-import { testedParts } from '../vacuity/tested.ts';
 import { Watch } from '../vacuity/watch.ts';
 import type { Permutation } from '../values/heap.ts';
 import { type Explored, Search, type SearchOptions } from './bfs.ts';
@@ -37,7 +36,7 @@ import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
 import { symmetryAuditOf } from './symmetry-audit.ts';
 import { joiningView, withLiveness } from './temporal-search.ts';
-import { vacuityWarnings } from './vacuity.ts';
+import { testedParts, vacuityWarnings } from './vacuity.ts';
 
 export interface CheckOptions {
   /** Default: no limit. A limit that is reached gives the verdict `incomplete`. */
@@ -143,11 +142,9 @@ export function* checkInParts(
     options.audit,
   );
   if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
-  return {
-    ...result,
-    vacuity: vacuityWarnings(model, result.complete ? watch : undefined),
-    testedParts: testedParts(model, watch),
-  };
+  const vacuity = vacuityWarnings(model, result.complete ? watch : undefined);
+  const tested = testedParts(model, watch, result.complete ? vacuity : undefined);
+  return { ...result, vacuity, testedParts: tested };
 }
 
 /**

@@ -57,21 +57,41 @@ export interface VacuityWarning {
   /**
    * - `premise`: the left side of `=>` or `~>` was never true, or the v of `[A]_v` never changed.
    * - `empty-set`: the set of a quantifier was always empty.
-   * - `constant`: the property follows from the constants.
+   * - `string`: a value is compared with a string that occurs nowhere else.
+   * - `unchanged`: no action can change the variables of an invariant.
+   * - `constant`: the property or one of its conjuncts is true in every possible state.
    * - `fairness`: the property follows from the fairness.
    * - `undecided`: it is not known whether a part was tested.
    */
-  readonly kind: 'premise' | 'empty-set' | 'constant' | 'fairness' | 'undecided';
+  readonly kind:
+    | 'premise'
+    | 'empty-set'
+    | 'string'
+    | 'unchanged'
+    | 'constant'
+    | 'fairness'
+    | 'undecided';
   readonly property: string;
   readonly message: string;
   readonly loc: Loc;
-  /** For `premise` and `empty-set`: opaque ids of the untested parts. */
+  /** Opaque ids of the untested parts. Another model tests them if its `testedParts` has them all. */
   readonly parts?: readonly string[];
   /**
    * True if another part of the property was tested, and false if none was. It is absent if the
    * property follows from the fairness or mentions no variable, because no state could test it.
    */
   readonly isPartial?: boolean;
+  /** Set if the warning is a gap. Several warnings may explain the same one. */
+  readonly untested?: UntestedFormula;
+}
+
+/** A property, or a conjunct of it, that a model never tests. */
+export interface UntestedFormula {
+  readonly property: string;
+  /** The name of the property, or the path to the conjunct, as in `Safe.2`. */
+  readonly name: string;
+  /** The name, and what else a reader needs to find the formula. */
+  readonly title: string;
 }
 
 export interface CheckResult {

@@ -2,22 +2,31 @@
  * Turns what a successful check has seen into warnings about properties that hold without testing
  * anything.
  */
+import { nth } from '../common/cast.ts';
 import { formatLoc, type Loc } from '../common/errors.ts';
 import type { Gen } from '../compile/generator/gen.ts';
 import { createGen } from '../compile/program/evaluate.ts';
 import { both, type Formula } from '../compile/program/temporal.ts';
+import { someArgument } from '../compile/program/temporal-scope.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { attempt } from '../compile/runtime/tentative.ts';
-import { calledBody, type Expr, type Named, subexpressionsOf } from '../semantics/ir.ts';
+import {
+  calledBody,
+  type Expr,
+  type Named,
+  subexpressionsOf,
+  type VarSym,
+} from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
+import { fixedVariables } from '../vacuity/changes.ts';
 import { Logic } from '../vacuity/logic.ts';
-import { isPartlyTested, partIdIn } from '../vacuity/tested.ts';
+import { isPartlyTested, isTested, partIdIn, testedWitnesses } from '../vacuity/tested.ts';
 import type { Watch } from '../vacuity/watch.ts';
-import type { Witness } from '../vacuity/witnesses.ts';
+import type { Conjunct, Witness } from '../vacuity/witnesses.ts';
 import { splitAt } from './automaton.ts';
 import { textAt } from './explain.ts';
-import type { VacuityWarning } from './result.ts';
+import type { UntestedFormula, VacuityWarning } from './result.ts';
 import { atomsIn, isContradictory } from './satisfiable.ts';
 import { permutationsOf } from './symmetry.ts';
 
@@ -30,30 +39,160 @@ const MAX_TEXT = 80;
  */
 export function vacuityWarnings(model: Model, watch?: Watch): readonly VacuityWarning[] {
   const g = createGen(model, plainLayout(model.module));
+  const fixed = fixedVariables(model, g.analysis);
+  return propertiesOf(model).flatMap((property) => {
+    const whole = trivialWarning(g, property, watch) ?? unchangedWarning(g, property, fixed);
+    if (whole !== undefined) return [whole];
+    if (watch === undefined) return [];
+    const trivial = tautologies(g, watch, property.name);
+    const missing = missingWitnesses(g, watch, property).filter(
+      ({ untested }) => !trivial.some((outer) => isWithin(untested, outer.untested)),
+    );
+    return [...missing, ...trivial];
+  });
+}
+
+/** The ids of the parts that a search has tested. The search need not be complete. */
+export function testedParts(
+  model: Model,
+  watch: Watch,
+  warnings: readonly VacuityWarning[] = vacuityWarnings(model, watch),
+): readonly string[] {
+  const tested = propertiesOf(model).filter(({ name }) =>
+    warnings.every(({ property, untested }) => property !== name || untested === undefined),
+  );
+  return [...testedWitnesses(model, watch), ...tested.flatMap((one) => wholeIds(model, one))];
+}
+
+/** A property with its conjuncts. The immediate ones are judged in a single state or step. */
+interface Property {
+  readonly name: string;
+  readonly loc: Loc;
+  readonly immediate: readonly Expr[];
+  readonly temporal: readonly Expr[];
+  readonly all: readonly Expr[];
+  readonly isInvariant: boolean;
+}
+
+function propertiesOf(model: Model): readonly Property[] {
   const steps = model.impliedActions.map(({ name, action }) => ({ name, x: action }));
   const immediate = [...model.invariants, ...model.impliedInits, ...steps];
-  const properties = [...immediate, ...model.liveness];
-  return [...new Set(properties.map(({ name }) => name))].flatMap(
-    (property): readonly VacuityWarning[] => {
-      const own = (parts: readonly Named[]): readonly Expr[] =>
-        parts.filter(({ name }) => name === property).map(({ x }) => x);
-      const [first] = own(properties);
-      if (first === undefined) return [];
-      const loc = model.module.lookup(property)?.loc ?? first.loc;
-      const isPure = own(properties).every((x) => g.analysis.isPure(x));
-      const kind = isPure
-        ? attempt(model, () =>
-            trivialKind(g, own(immediate), own(model.liveness), alwaysEnabled(watch, property)),
-          )
-        : undefined;
-      if (kind === 'constant' || kind === 'fairness') {
-        const isUntested = kind === 'constant' && own(properties).some((x) => levelOf(x) > 0);
-        return [
-          { kind, property, message: TRIVIAL[kind], loc, ...(isUntested && { isPartial: false }) },
-        ];
-      }
-      return watch === undefined ? [] : missingWitnesses(g, watch, property, loc);
-    },
+  const all = [...immediate, ...model.liveness];
+  return [...new Set(all.map(({ name }) => name))].map((name) => {
+    const own = (parts: readonly Named[]): readonly Expr[] =>
+      parts.filter((part) => part.name === name).map(({ x }) => x);
+    return {
+      name,
+      loc: model.module.lookup(name)?.loc ?? nth(own(all), 0).loc,
+      immediate: own(immediate),
+      temporal: own(model.liveness),
+      all: own(all),
+      isInvariant: own(model.invariants).length === own(all).length,
+    };
+  });
+}
+
+/** The ids that stand for a whole property. A model tests them if the property has no gap. */
+function wholeIds(model: Model, { name, all }: Property): readonly string[] {
+  const partId = partIdIn(model);
+  return all.map((x) => partId({ property: name, kind: 'whole', calls: [], part: x, absent: x }));
+}
+
+function wholeGap(
+  model: Model,
+  property: Property,
+  title: string,
+): Pick<VacuityWarning, 'isPartial' | 'parts' | 'untested'> {
+  const { name } = property;
+  const untested = { property: name, name, title };
+  return { isPartial: false, parts: wholeIds(model, property), untested };
+}
+
+function trivialWarning(g: Gen, property: Property, watch?: Watch): VacuityWarning | undefined {
+  const { name, loc, immediate, temporal, all } = property;
+  if (!all.every((x) => g.analysis.isPure(x))) return undefined;
+  const enabled = alwaysEnabled(watch, name);
+  const kind = attempt(g.model, () => trivialKind(g, immediate, temporal, enabled));
+  if (kind !== 'constant' && kind !== 'fairness') return undefined;
+  const isUntested = kind === 'constant' && all.some((x) => levelOf(x) > 0);
+  const warning = { kind, property: name, message: TRIVIAL[kind], loc };
+  return isUntested ? { ...warning, ...wholeGap(g.model, property, name) } : warning;
+}
+
+/** The warning for an invariant that reads only variables which no action can change. */
+function unchangedWarning(
+  { model, analysis }: Gen,
+  property: Property,
+  fixed: readonly VarSym[],
+): VacuityWarning | undefined {
+  const { name, loc, all, isInvariant } = property;
+  // If nothing can change, the model only serves to enumerate its initial states.
+  if (!isInvariant || fixed.length === model.module.variables.length) return undefined;
+  const read = new Set(all.flatMap((x) => analysis.variables(x)));
+  const names = fixed.filter(({ index }) => read.has(index)).map((variable) => variable.name);
+  if (read.size === 0 || names.length < read.size || !all.every((x) => analysis.isPure(x)))
+    return undefined;
+  return {
+    kind: 'unchanged',
+    property: name,
+    message: `it reads only ${names.join(', ')}, which no action can change`,
+    loc,
+    ...wholeGap(model, property, `${name} after a change of ${names.join(' or ')}`),
+  };
+}
+
+/** The warnings for the conjuncts of an invariant that hold by their form, such as `x = x`. */
+function tautologies(g: Gen, watch: Watch, property: string): readonly VacuityWarning[] {
+  const { analysis } = g;
+  const found = watch.witnesses.conjuncts.filter((conjunct) => {
+    const { x, scope } = conjunct;
+    if (conjunct.property !== property || analysis.isClosedConstant(x)) return false;
+    if (someArgument(analysis, x, scope, (y) => !analysis.isPure(y))) return false;
+    const logic = new Logic(g, new Set(), false);
+    return attempt(g.model, () => logic.everyNegatedConjunct(x, scope, isContradictory)) === true;
+  });
+  return found
+    .filter((inner) => !found.some((outer) => outer !== inner && isWithin(inner, outer)))
+    .map((conjunct) => ({
+      kind: 'constant',
+      property,
+      message: `${quoted(conjunct.x)} is true whatever the values of the variables are`,
+      loc: conjunct.x.loc,
+      isPartial: true,
+      untested: conjunctGap(property, conjunct),
+    }));
+}
+
+function isWithin(inner?: Pick<Conjunct, 'name'>, outer?: Pick<Conjunct, 'name'>): boolean {
+  return `${inner?.name}.`.startsWith(`${outer?.name}.`);
+}
+
+function conjunctGap(property: string, { name, x }: Conjunct): UntestedFormula {
+  return { property, name, title: `${name} (${quoted(x)})` };
+}
+
+/** The gap that a missing witness leaves in a property of which another part was tested. */
+function partialGap(g: Gen, watch: Watch, witness: Witness): UntestedFormula | undefined {
+  const { property, conjunct, choice } = witness;
+  // Where the other alternatives are false, the witness may be the violation itself.
+  if (choice !== undefined && isTested(watch, choice)) return undefined;
+  return isSwitchedOff(g, witness) ? undefined : conjunctGap(property, conjunct);
+}
+
+/**
+ * Whether the constants alone rule out a witness, as in `HasLeases => ...`. The user has chosen
+ * them, so that is a bound.
+ */
+function isSwitchedOff(g: Gen, { kind, part, absent }: Witness): boolean {
+  const { analysis } = g;
+  const isNamedConstant = (x: Expr): boolean =>
+    (x.k === 'ref' || x.k === 'call') && analysis.isClosedConstant(x);
+  if (!analysis.varies(absent) && kind === 'set') return true;
+  if (kind === 'subscript' || !analysis.deep(part, new WeakMap(), isNamedConstant)) return false;
+  const isFalse = (f: Formula): boolean => f.k === 'const' && !f.value;
+  return (
+    !analysis.varies(absent) ||
+    attempt(g.model, () => new Logic(g).everyNegatedConjunct(absent, undefined, isFalse)) === true
   );
 }
 
@@ -108,8 +247,7 @@ function alwaysEnabled(watch: Watch | undefined, property: string): ReadonlySet<
 function missingWitnesses(
   g: Gen,
   watch: Watch,
-  property: string,
-  loc: Loc,
+  { name: property, loc }: Property,
 ): readonly VacuityWarning[] {
   const { all, truncated } = watch.witnesses;
   const isMissing = ({ outer }: Witness, n: number): boolean =>
@@ -130,14 +268,18 @@ function missingWitnesses(
       call === undefined ? '' : `in the call ${quoted(call)} at ${formatLoc(call.loc)}, `;
     if (watch.status(n) === 'absent') {
       const message = where + absenceText(witness);
+      const untested = isPartial
+        ? partialGap(g, watch, witness)
+        : { property, name: property, title: property };
       return [
         {
-          kind: kind === 'set' ? 'empty-set' : 'premise',
+          kind: WARNINGS[kind] ?? 'premise',
           property,
           message,
           loc: part.loc,
           parts: [partId(witness)],
           isPartial,
+          ...(untested && { untested }),
         },
       ];
     }
@@ -146,7 +288,7 @@ function missingWitnesses(
   });
   const distinct = new Map<string, VacuityWarning>();
   for (const warning of warnings) {
-    const key = `${formatLoc(warning.loc)} ${warning.message}`;
+    const key = `${formatLoc(warning.loc)} ${warning.message} ${warning.untested?.name}`;
     distinct.set(key, {
       ...warning,
       ...(warning.parts && { parts: [...(distinct.get(key)?.parts ?? []), ...warning.parts] }),
@@ -172,7 +314,10 @@ function isReported({ kind }: Witness): boolean {
   return kind !== 'branch' && kind !== 'disabled';
 }
 
-const SOUGHT: Partial<Record<Witness['kind'], string>> = { set: 'non-empty', subscript: 'changed' };
+type ByKind<T> = Partial<Record<Witness['kind'], T>>;
+
+const WARNINGS: ByKind<VacuityWarning['kind']> = { set: 'empty-set', string: 'string' };
+const SOUGHT: ByKind<string> = { set: 'non-empty', string: 'matched', subscript: 'changed' };
 
 const TIMES = {
   initial: 'every initial state',
@@ -184,6 +329,8 @@ function absenceText({ kind, part, time, isGuarded }: Witness): string {
   const condition = isGuarded ? ' where the enclosing conditions hold' : '';
   if (kind === 'subscript')
     return `no checked step changes this subscript${condition}, so the action was never tested`;
+  if (kind === 'string')
+    return `${quoted(part)} occurs nowhere else in the specification, and no value ever equals it`;
   const when = TIMES[time] + condition;
   if (kind === 'set')
     return `${quoted(part)} is empty in ${when}, so the body of the quantifier was never tested`;

@@ -37,13 +37,17 @@ export class Logic {
   private readonly atoms: Map<string, number> = new Map();
   private readonly alwaysEnabled: ReadonlySet<Expr>;
   private readonly enabledKeys: Set<string> = new Set();
+  private readonly knowsConstants: boolean;
   private parts = 0;
 
   /**
    * @param alwaysEnabled the expressions `<<A>>_v` that may be assumed to be enabled in every state
+   * @param knowsConstants if false, only a literal that is an operand has a value, so that a result
+   *   holds for all values of the constants
    */
-  constructor(g: Gen, alwaysEnabled: ReadonlySet<Expr>) {
+  constructor(g: Gen, alwaysEnabled: ReadonlySet<Expr> = new Set(), knowsConstants = true) {
     this.g = g;
+    this.knowsConstants = knowsConstants;
     this.keys = new Keys(g);
     this.alwaysEnabled = alwaysEnabled;
   }
@@ -60,7 +64,7 @@ export class Logic {
       if (x.k === 'boxAction') return this.everyNegatedConjunct(x.action, scope, test);
       if (x.k === 'quant' && x.q === 'A')
         return this.hasEmptyBound(x, scope) || this.everyNegatedConjunct(x.body, scope, test);
-      const inner = entered(x, scope);
+      const inner = this.entered(x, scope);
       if (inner !== undefined) return this.everyNegatedConjunct(inner.x, inner.scope, test);
     }
     return test(this.predicate(x, scope, true));
@@ -132,8 +136,14 @@ export class Logic {
       );
     if (this.isReflexive(x, scope)) return constant(!negated);
     if (x.k === 'prim') return this.primitive(x, scope, negated);
-    const inner = entered(x, scope);
+    const inner = this.entered(x, scope);
     return inner && this.predicate(inner.x, inner.scope, negated);
+  }
+
+  /** A definition or an argument that is a literal counts as a constant. */
+  private entered(x: Expr, scope: Scope): ReturnType<typeof entered> {
+    const inner = entered(x, scope);
+    return this.knowsConstants || inner?.x.k !== 'bool' ? inner : undefined;
   }
 
   private primitive(x: ExprOf<'prim'>, scope: Scope, negated: boolean): Formula | undefined {
@@ -193,6 +203,7 @@ export class Logic {
   }
 
   private valueOf(x: Expr, scope: Scope): number | undefined {
+    if (!this.knowsConstants && x.k !== 'bool') return undefined;
     if (this.g.analysis.isClosedConstant(x)) return this.g.constantOf(x);
     return this.isConstant(x, scope) ? constantIn(this.g, x, scope) : undefined;
   }

@@ -100,7 +100,7 @@ export class Observer {
       const one = objectAt(due, i);
       // A witness that was absent in the predecessor is still absent if none of its variables has
       // changed.
-      if ((isInitial || this.changes(one.variables)) && (isExplored || !one.witness.isTemporal))
+      if ((isInitial || this.changes(one.variables)) && (isExplored || !one.witness.needsExplored))
         this.seek(one);
       isAnyOver ||= !this.isMissing(one.index);
     }

@@ -10,12 +10,17 @@ import type { Model } from '../semantics/model.ts';
 import type { Watch } from './watch.ts';
 import type { Subformula, Witness } from './witnesses.ts';
 
+/** A witness, or the same fields for a whole formula. */
+type Identified = Pick<Witness, 'property' | 'calls' | 'part' | 'absent'> & {
+  readonly kind: Witness['kind'] | 'whole';
+};
+
 /**
  * Returns a function that identifies a part of a property in every model that checks the property.
  * Models may differ in their constants, but a part becomes another part if the configuration
  * overrides one of its formulas about the variables.
  */
-export function partIdIn(model: Model): (witness: Witness) => string {
+export function partIdIn(model: Model): (witness: Identified) => string {
   const analysis = analysisOf(model);
   /** The overrides of formulas about the variables that a node uses. */
   const overridesAt = (x: Expr): readonly string[] =>
@@ -37,11 +42,10 @@ export function partIdIn(model: Model): (witness: Witness) => string {
     });
     return [...found];
   };
-  return ({ property, kind, time, calls, part, absent }) =>
+  return ({ property, kind, calls, part, absent }) =>
     [
       property,
       kind,
-      time,
       ...[...calls, part].map(({ loc }) => formatLoc(loc)),
       ...overridesIn(absent),
     ].join(' ');
@@ -51,7 +55,7 @@ export function partIdIn(model: Model): (witness: Witness) => string {
  * The ids of the tested parts. A helper that uses its argument twice has two witnesses with one id,
  * and needs both.
  */
-export function testedParts(model: Model, watch: Watch): readonly string[] {
+export function testedWitnesses(model: Model, watch: Watch): readonly string[] {
   const partId = partIdIn(model);
   const { all } = watch.witnesses;
   const untested = new Set(
@@ -66,17 +70,17 @@ export function testedParts(model: Model, watch: Watch): readonly string[] {
  */
 export function isPartlyTested(watch: Watch, property: string): boolean {
   if (watch.witnesses.truncated.has(property)) return true;
-  const isAbsent = (n: number): boolean => watch.status(n) === 'absent';
-  const isTested = ({ kind, outer, operands }: Subformula): boolean => {
-    if (kind === 'constant' || outer.some(isAbsent)) return false;
-    // One vacuous alternative makes the whole choice true.
-    if (kind === 'choice')
-      return operands.every((operand) => operand.kind === 'constant' || isTested(operand));
-    return operands.length === 0 || operands.some(isTested);
-  };
   return watch.witnesses.formulas.some(
-    (formula) => formula.property === property && isTested(formula),
+    (formula) => formula.property === property && isTested(watch, formula),
   );
+}
+
+export function isTested(watch: Watch, { kind, outer, operands }: Subformula): boolean {
+  if (kind === 'constant' || outer.some((n) => watch.status(n) === 'absent')) return false;
+  // One vacuous alternative makes the whole choice true.
+  if (kind === 'choice')
+    return operands.every((operand) => operand.kind === 'constant' || isTested(watch, operand));
+  return operands.length === 0 || operands.some((operand) => isTested(watch, operand));
 }
 
 function areFound(watch: Watch, witnesses: readonly number[]): boolean {

@@ -4,6 +4,7 @@
  * none, Q was never tested.
  */
 
+import { nth } from '../common/cast.ts';
 import { decisiveVariables } from '../compile/actions/possible.ts';
 import type { Analysis } from '../compile/analysis/analysis.ts';
 import { prim, unchangedOf } from '../compile/analysis/forms.ts';
@@ -13,19 +14,25 @@ import type { Expr, ExprOf, Named, OpSym } from '../semantics/ir.ts';
 import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import { entered, levelIn, meaningOf, type Scope } from '../semantics/unfolding.ts';
+import { Strings } from './strings.ts';
 
 /** Where a formula is evaluated. */
 export type Time = 'initial' | 'state' | 'step';
 
 export interface Witness {
   /**
-   * `=>` and `~>` need a true premise, `set` needs an element, and `subscript` needs a step that
-   * changes the v of `[A]_v`. The other two are never reported: `branch` needs its conditions to
-   * hold, and `disabled` needs a state in which the action of `<<A>>_v` is disabled.
+   * `=>` and `~>` need a true premise, `set` needs an element, `string` needs a value that equals
+   * a string, and `subscript` needs a step that changes the v of `[A]_v`. The other two are never
+   * reported: `branch` needs its conditions to hold, and `disabled` needs a state in which the
+   * action of `<<A>>_v` is disabled.
    */
-  readonly kind: '=>' | '~>' | 'set' | 'subscript' | 'branch' | 'disabled';
+  readonly kind: '=>' | '~>' | 'set' | 'string' | 'subscript' | 'branch' | 'disabled';
   readonly property: string;
-  /** The premise, the set, the subscript or the action. */
+  /** The innermost conjunct around the part. */
+  readonly conjunct: Conjunct;
+  /** The outermost formula of which the part is only an alternative, if there is one. */
+  readonly choice: Subformula | undefined;
+  /** The premise, the set, the string, the subscript or the action. */
   readonly part: Expr;
   /** A closed formula that is false where the witness is found. */
   readonly absent: Expr;
@@ -35,9 +42,10 @@ export interface Witness {
    */
   readonly subscript: Expr | undefined;
   /**
-   * Whether it belongs to a temporal property, which sees only the states within the constraints.
+   * Whether only the states within the constraints count. A temporal property sees no others, and
+   * no step starts in them.
    */
-  readonly isTemporal: boolean;
+  readonly needsExplored: boolean;
   /** The numbers of the witnesses of all enclosing parts. */
   readonly outer: readonly number[];
   /** The numbers of the witnesses that are found whenever this one is, in the same state. */
@@ -46,6 +54,17 @@ export interface Witness {
   readonly isGuarded: boolean;
   /** The calls that lead from the property to the part. */
   readonly calls: readonly Expr[];
+}
+
+/** A part of a property that must hold whatever the other parts are. It may be the whole. */
+export interface Conjunct {
+  /**
+   * The path from the property, as in `Safe.Paid.2`. Each step is the definition that the conjunct
+   * calls, or else its position.
+   */
+  readonly name: string;
+  readonly x: Expr;
+  readonly scope: Scope;
 }
 
 /** A subformula of a property, with the witnesses that it needs in order to be tested. */
@@ -59,6 +78,8 @@ export interface Witnesses {
   readonly all: readonly Witness[];
   /** The outermost conjuncts of all properties. */
   readonly formulas: readonly Subformula[];
+  /** The operands of `/\` in the invariants, outermost first. */
+  readonly conjuncts: readonly (Conjunct & Pick<Witness, 'property'>)[];
   /** The properties that were too large to examine completely. */
   readonly truncated: ReadonlySet<string>;
 }
@@ -70,37 +91,51 @@ const MAX_WITNESSES = 500;
 /** A quantifier, definition or condition around a part. */
 interface Frame {
   readonly wrap: (x: Expr) => Expr;
-  /** Set for a condition. */
-  readonly guard?: 'constant' | 'varying';
+  /** Set for a condition. `moves` is the condition that a step changes the v of `[A]_v`. */
+  readonly guard?: 'constant' | 'varying' | 'moves';
 }
 
 /** Where a part of a property stands. */
 interface Place
   extends Pick<
     Witness,
-    'property' | 'time' | 'subscript' | 'isTemporal' | 'outer' | 'implied' | 'calls'
+    'property' | 'conjunct' | 'choice' | 'time' | 'subscript' | 'outer' | 'implied' | 'calls'
   > {
+  /** Whether the part belongs to a temporal property. */
+  readonly isTemporal: boolean;
   readonly scope: Scope;
   readonly frames: readonly Frame[];
   /** The operands of the enclosing subformula, to which the part is added. */
   readonly operands: Subformula[];
   /** Whether the part stands under an odd number of negations. */
   readonly isNegated: boolean;
-  /** Whether the part may be false although the property holds. */
-  readonly isAlternative: boolean;
   /** Whether there are conditions around the part that no outer witness covers. */
   readonly isInBranch: boolean;
 }
 
 /** The witnesses of all properties. The order is the same in every thread. */
 export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
-  const finder = new Finder(analysis);
-  for (const invariant of model.invariants) finder.property(invariant, 'state', false);
-  for (const predicate of model.impliedInits) finder.property(predicate, 'initial', false);
-  for (const { name, action, sub } of model.impliedActions)
-    finder.property({ name, x: action }, 'step', false, sub);
-  for (const formula of model.liveness) finder.property(formula, 'initial', true);
+  const roots: readonly Root[] = [
+    ...model.invariants.map((invariant): Root => ({ ...invariant, time: 'state' })),
+    ...model.impliedInits.map((predicate): Root => ({ ...predicate, time: 'initial' })),
+    ...model.impliedActions.map(
+      ({ name, action, sub }): Root => ({ name, x: action, time: 'step', subscript: sub }),
+    ),
+    ...model.liveness.map((formula): Root => ({ ...formula, time: 'initial', isTemporal: true })),
+  ];
+  const finder = new Finder(analysis, new Strings(model));
+  for (const root of roots) {
+    const own = roots.filter(({ name }) => name === root.name);
+    finder.property(root, own.length > 1 ? `${root.name}.${own.indexOf(root) + 1}` : root.name);
+  }
   return finder;
+}
+
+/** An invariant, or a conjunct of a temporal property. */
+interface Root extends Named {
+  readonly time: Time;
+  readonly subscript?: Expr;
+  readonly isTemporal?: boolean;
 }
 
 const not = (x: Expr): Expr => prim('~', [x]);
@@ -109,16 +144,19 @@ const never = ({ loc }: Expr): Expr => ({ k: 'bool', value: false, loc });
 class Finder implements Witnesses {
   readonly all: Witness[] = [];
   readonly formulas: Subformula[] = [];
+  readonly conjuncts: Witnesses['conjuncts'][number][] = [];
   readonly truncated: Set<string> = new Set();
   private readonly analysis: Analysis;
+  private readonly strings: Strings;
   private visits = 0;
   private first = 0;
 
-  constructor(analysis: Analysis) {
+  constructor(analysis: Analysis, strings: Strings) {
     this.analysis = analysis;
+    this.strings = strings;
   }
 
-  property({ name, x }: Named, time: Time, isTemporal: boolean, subscript?: Expr): void {
+  property({ name, x, time, subscript, isTemporal = false }: Root, path: string): void {
     this.visits = 0;
     this.first = this.all.length;
     const outside = {
@@ -133,10 +171,11 @@ class Finder implements Witnesses {
     const at: Place = {
       ...outside,
       property: name,
+      conjunct: { name: path, x, scope: undefined },
+      choice: undefined,
       time,
       isTemporal,
       isNegated: false,
-      isAlternative: false,
       isInBranch: false,
     };
     this.visit(
@@ -146,16 +185,22 @@ class Finder implements Witnesses {
   }
 
   private visit(x: Expr, place: Place): void {
-    const at: Place = { ...place, operands: [] };
+    const { property, outer } = place;
     if (++this.visits > MAX_VISITS || this.all.length - this.first > MAX_WITNESSES)
-      return void this.truncated.add(at.property);
+      return void this.truncated.add(property);
     const kind = this.analysis.isClosedConstant(x)
       ? 'constant'
-      : isChoice(x, at)
+      : isChoice(x, place)
         ? 'choice'
         : 'other';
-    place.operands.push({ kind, property: at.property, outer: at.outer, operands: at.operands });
+    const operands: Subformula[] = [];
+    const formula: Subformula = { kind, property, outer, operands };
+    place.operands.push(formula);
     if (kind === 'constant') return;
+
+    const hasAlternatives = kind === 'choice' || (x.k === 'quant' && !isForAll(x, place));
+    const choice = place.choice ?? (hasAlternatives ? formula : undefined);
+    const at: Place = { ...place, operands, choice };
     switch (x.k) {
       case 'prim':
         return this.primitive(x, at);
@@ -180,6 +225,7 @@ class Finder implements Witnesses {
     if (x.op === '~') return this.visit(a, { ...at, isNegated: !at.isNegated });
     if (x.op === '/\\' || x.op === '\\/') return this.chain(x, at);
     if (x.op === '[]' || x.op === '<>') return this.visit(a, later(at));
+    if (x.op === (at.isNegated ? '=' : '/=')) return this.inequality(x, at);
     if (b === undefined || at.isNegated) return;
     if (x.op === '=>') this.visit(b, this.premise('=>', a, at));
     if (x.op === '~>') this.visit(b, later(this.premise('~>', a, later(at))));
@@ -190,29 +236,57 @@ class Finder implements Witnesses {
     const isAnd = x.op === '/\\';
     // The alternatives of an action are abstract actions, which a refinement need not take.
     if (isChoice(x, at) && at.time === 'step') return;
-    let place = isChoice(x, at) ? { ...at, isAlternative: true } : at;
-    for (const operand of x.args) {
-      this.visit(operand, place);
-      if (place.isAlternative) place = this.branch(place, isAnd ? operand : not(operand));
+    let place = at;
+    const operands = operandsOf(x, x.op);
+    for (const [i, operand] of operands.entries()) {
+      this.visit(operand, this.inConjunct(operands, i, place));
+      if (at.choice !== undefined) place = this.branch(place, isAnd ? operand : not(operand));
     }
+  }
+
+  /** The place of one of several formulas that must all hold, unless they are in an alternative. */
+  private inConjunct(all: readonly Expr[], i: number, at: Place): Place {
+    if (at.choice !== undefined || all.length === 1) return at;
+    const x = nth(all, i);
+    const called = calledName(x);
+    const isUnique =
+      called !== undefined && all.filter((y) => calledName(y) === called).length === 1;
+    const conjunct = {
+      name: `${at.conjunct.name}.${isUnique ? called : i + 1}`,
+      x,
+      scope: at.scope,
+    };
+    if (at.time === 'state' && !at.isTemporal && !at.isNegated)
+      this.conjuncts.push({ ...conjunct, property: at.property });
+    return { ...at, conjunct };
+  }
+
+  /** `s # "typo"` is true whatever the specification does. */
+  private inequality(x: ExprOf<'prim'>, at: Place): void {
+    const text = x.args.map((y) => meaningOf(y, at.scope)).find((y) => y.k === 'str');
+    if (text === undefined || !this.strings.isLone(text.value)) return;
+    const place = this.reached(at, x);
+    // The witness exists even then, because it closes the gap of another configuration.
+    const absent = this.strings.isInConfiguration(text.value) ? never(x) : { ...x, op: '/=' };
+    const { property, outer } = inside(place, [this.add('string', text, absent, place)]);
+    at.operands.push({ kind: 'other', property, outer, operands: [] });
   }
 
   private arms(arms: ExprOf<'case'>['arms'], other: Expr | undefined, at: Place): void {
     let rest = at;
-    for (const { guard, value } of arms) {
-      this.visit(value, this.branch(rest, guard));
+    const values = [...arms.map(({ value }) => value), other ?? []].flat();
+    for (const [i, { guard, value }] of arms.entries()) {
+      this.visit(value, this.inConjunct(values, i, this.branch(rest, guard)));
       rest = this.branch(rest, not(guard));
     }
-    if (other !== undefined) this.visit(other, rest);
+    if (other !== undefined) this.visit(other, this.inConjunct(values, arms.length, rest));
   }
 
   private quantifier(x: ExprOf<'quant'>, at: Place): void {
-    const isForAll = (x.q === 'A') !== at.isNegated;
     // `~\E x \in S : TRUE` only states that S is empty.
-    if (x.body.k === 'bool' || (!isForAll && at.time === 'step')) return;
+    if (x.body.k === 'bool' || (!isForAll(x, at) && at.time === 'step')) return;
     const frames = [...at.frames, { wrap: (body: Expr): Expr => ({ ...x, q: 'A', body }) }];
-    if (!isForAll)
-      return this.visit(x.body, { ...at, frames, isAlternative: true, isInBranch: true });
+    if (!isForAll(x, at)) return this.visit(x.body, { ...at, frames, isInBranch: true });
     // `P => ~\E x \in S : Q` often says that S has been cleared by then, so an empty S is the
     // expected case.
     if (at.isNegated && isGuarded(at))
@@ -257,10 +331,9 @@ class Finder implements Witnesses {
     if (at.time !== 'step' || at.isNegated) return;
     const place = this.reached(at, sub);
     const same = unchangedOf(sub);
-    this.visit(
-      action,
-      this.guarded(inside(place, [this.add('subscript', sub, same, place)]), not(same)),
-    );
+    const moved = inside(place, [this.add('subscript', sub, same, place)]);
+    const moves: Frame = { wrap: (body) => prim('=>', [not(same), body]), guard: 'moves' };
+    this.visit(action, { ...moved, frames: [...moved.frames, moves] });
   }
 
   /** `[]<><<A>>_v` restates `WF_v(A)` if A has no guard and always changes v. */
@@ -295,14 +368,16 @@ class Finder implements Witnesses {
     return time !== 'step' && levelIn(x, scope) > 1;
   }
 
+  /** Whether an expression reads a variable, possibly through an argument. */
+  private varies(x: Expr, { scope }: Place): boolean {
+    return someArgument(this.analysis, x, scope, (y) => this.analysis.varies(y));
+  }
+
   private guarded(at: Place, condition: Expr): Place {
-    const varies = someArgument(this.analysis, condition, at.scope, (y) => this.analysis.varies(y));
+    const guard = this.varies(condition, at) ? 'varying' : 'constant';
     return {
       ...at,
-      frames: [
-        ...at.frames,
-        { wrap: (body) => prim('=>', [condition, body]), guard: varies ? 'varying' : 'constant' },
-      ],
+      frames: [...at.frames, { wrap: (body) => prim('=>', [condition, body]), guard }],
     };
   }
 
@@ -323,18 +398,20 @@ class Finder implements Witnesses {
   }
 
   /** Adds a witness. @returns its number */
-  private add(kind: Witness['kind'], part: Expr, formula: Expr, at: Place): number {
-    const { property, time, subscript, isTemporal, outer, implied, calls, frames } = at;
-    const absent = frames.reduceRight((body, { wrap }) => wrap(body), formula);
+  private add(kind: Witness['kind'], part: Expr, formula: Expr, place: Place): number {
+    const at = kind === 'subscript' ? place : this.earliest(formula, place);
+    const { property, conjunct, choice, time, subscript, outer, implied, calls } = at;
     return (
       this.all.push({
         kind,
         property,
+        conjunct,
+        choice,
         part,
-        absent,
+        absent: closedAt(formula, at),
         time,
         subscript,
-        isTemporal,
+        needsExplored: at.isTemporal || time !== place.time,
         outer,
         implied,
         isGuarded: isGuarded(at),
@@ -342,6 +419,43 @@ class Finder implements Witnesses {
       }) - 1
     );
   }
+
+  /**
+   * A condition of an action property that reads only the current state needs no step. In a final
+   * state, the absence of a step is just what `[][done => done']_v` demands.
+   */
+  private earliest(formula: Expr, at: Place): Place {
+    if (at.time !== 'step') return at;
+    const before: Place = {
+      ...at,
+      time: 'state',
+      subscript: undefined,
+      implied: at.implied.filter((n) => nth(this.all, n).time === 'state'),
+      frames: at.frames.filter(({ guard }) => guard !== 'moves'),
+    };
+    return this.analysis.hasPrime(closedAt(formula, before)) ? at : before;
+  }
+}
+
+/** Wraps a formula in the quantifiers, definitions and conditions around its place. */
+function closedAt(formula: Expr, { frames }: Place): Expr {
+  return frames.reduceRight((body, { wrap }) => wrap(body), formula);
+}
+
+/** The operands of `a /\ b /\ c`, which the parser nests. */
+function operandsOf(x: Expr, op: string): readonly Expr[] {
+  const [first, ...rest] = x.k === 'prim' && x.op === op ? x.args : [];
+  return first === undefined ? [x] : [...operandsOf(first, op), ...rest];
+}
+
+/** The definition that a formula calls, unless its name is an operator's symbol. */
+function calledName(x: Expr): string | undefined {
+  const name = x.k === 'call' ? (x.replaces ?? x.op).name : '';
+  return /^[\w!]+$/.test(name) ? name : undefined;
+}
+
+function isForAll(x: ExprOf<'quant'>, { isNegated }: Place): boolean {
+  return (x.q === 'A') !== isNegated;
 }
 
 function isChoice(x: Expr, { isNegated }: Place): boolean {

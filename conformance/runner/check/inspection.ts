@@ -119,6 +119,7 @@ export class Inspection<S, A extends Tagged> {
     const atStart =
       depth === 1 && (properties.violated('start', pair, pair, isAudited) ?? inState(pair));
     if (atStart) return reported(atStart);
+    properties.explore(pair);
     for (const to of successors) {
       const found = to.label === STUTTER ? undefined : (inStep(to) ?? inState(to));
       if (found !== undefined) return reported(found, to);

@@ -1,4 +1,4 @@
-/** The gaps for the properties that no compared state has tested. */
+/** The gaps for the properties and conjuncts that no compared state has tested. */
 import { resolve } from 'node:path';
 import type { Model } from '../../checker/index.ts';
 import type { SearchedProperties } from '../compare/result.ts';
@@ -15,7 +15,7 @@ export function untestedGaps(
 ): readonly Gap[] {
   if (configSource === undefined) return [];
   const config = typedPath(cwd, resolve(cwd, configSource.path));
-  return (summary?.untested ?? []).map((name) =>
-    vacuityGap(name, config, acceptedIn(configSource)),
+  return (summary?.untested ?? []).map((formula) =>
+    vacuityGap(formula, config, acceptedIn(configSource)),
   );
 }

@@ -1,6 +1,6 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { ActionCoverage, AuditSummary } from '../../checker/index.ts';
+import type { ActionCoverage, AuditSummary, UntestedFormula } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
 import type { Gap, Unchecked } from '../notes/notes.ts';
 import type { UntakenChoice } from './choices.ts';
@@ -59,8 +59,8 @@ export interface PropertySummary {
 }
 
 export interface SearchedProperties extends PropertySummary {
-  /** The names of the properties that hold only vacuously. They are in neither list. */
-  readonly untested?: readonly string[];
+  /** The formulas that hold only vacuously. A wholly untested property is in neither list. */
+  readonly untested?: readonly UntestedFormula[];
 }
 
 /** A property that is false at the end of a path that both sides take. */

@@ -124,6 +124,8 @@ export interface Gap {
   readonly isAccepted: boolean;
   /** Replaces `INCOMPLETE` if this is the first open gap. */
   readonly label?: 'UNREACHED';
+  /** For `vacuous`: another model closes the gap if its `testedParts` has all these ids. */
+  readonly parts?: readonly string[];
 }
 
 /** A gap whose acceptance has not been looked up yet. */

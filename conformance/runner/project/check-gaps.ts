@@ -1,6 +1,13 @@
 /** Finds what the check of one model has not checked, although it found no violation. */
-import { algorithmPlaces, formatLoc, type Loc, type VacuityWarning } from '../../checker/index.ts';
+import {
+  algorithmPlaces,
+  formatLoc,
+  type Loc,
+  type UntestedFormula,
+  type VacuityWarning,
+} from '../../checker/index.ts';
 import { type Answer, ENGINE_TITLES } from '../../engines/index.ts';
+import { groupBy } from '../../support/index.ts';
 import { type Acceptance, type AcceptedNames, isAccepted } from '../notes/gaps.ts';
 import { type Gap, gap } from '../notes/notes.ts';
 import { COMMAND_LINE } from './overrides.ts';
@@ -15,7 +22,7 @@ export function checkGaps(answer: Answer, subject: Subject): readonly Gap[] {
   ];
 }
 
-type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial'> & {
+type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial' | 'untested'> & {
   readonly loc: Loc | undefined;
 };
 
@@ -29,6 +36,7 @@ export function vacuityOf({ verdict, search }: Answer, subject: Subject): readon
     message: NO_FAIR_BEHAVIOUR,
     loc: subject.definitionOf(property),
     isPartial: false,
+    untested: { property, name: property, title: property },
   }));
   return [...unfair, ...(search?.vacuity ?? []).map(inAlgorithm)];
 }
@@ -36,8 +44,8 @@ export function vacuityOf({ verdict, search }: Answer, subject: Subject): readon
 /** The signs of vacuity that the user has not accepted. They explain the open gaps. */
 export function openVacuity(answer: Answer, subject: Subject): readonly Warning[] {
   const accepted = vacuityGaps(answer, subject).filter((one) => one.isAccepted);
-  return vacuityOf(answer, subject).filter(({ property }) =>
-    accepted.every(({ name }) => name !== property),
+  return vacuityOf(answer, subject).filter(({ untested }) =>
+    accepted.every(({ name }) => name !== untested?.name),
   );
 }
 
@@ -51,22 +59,24 @@ export function vacuityLine({ property, message, loc }: Warning): string {
   return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${property}: ${message}`;
 }
 
-/** A gap for each property of which no part was tested. */
+/** A gap for each property of which no part was tested, and for each untested conjunct of others. */
 export function vacuityGaps(answer: Answer, subject: Subject): readonly Gap[] {
-  const untested = vacuityOf(answer, subject).filter(({ isPartial }) => isPartial === false);
-  return [...new Set(untested.map(({ property }) => property))].map((name) =>
-    vacuityGap(
-      name,
-      subject.config,
-      subject.accepted.inConfig,
-      optionFor(subject, 'vacuous', name),
-    ),
+  const { config, accepted } = subject;
+  const causes = vacuityOf(answer, subject).flatMap(({ untested, parts }) =>
+    untested === undefined ? [] : { untested, parts },
   );
+  return [...groupBy(causes, ({ untested }) => untested.name)].map(([name, own]) => {
+    const option = optionFor(subject, 'vacuous', name);
+    const open = vacuityGap(own[0].untested, config, accepted.inConfig, option);
+    return own.some(({ parts }) => parts === undefined)
+      ? open
+      : { ...open, parts: own.flatMap(({ parts = [] }) => parts) };
+  });
 }
 
 /** @param option accepts the gap in place of a comment in the configuration */
 export function vacuityGap(
-  name: string,
+  { name, title }: UntestedFormula,
   config: string,
   inConfig: AcceptedNames,
   option?: Acceptance,
@@ -78,7 +88,7 @@ export function vacuityGap(
     isPresent: inConfig.vacuous?.includes(name) === true,
   };
   const model = config === COMMAND_LINE ? 'the model' : config;
-  return gap('vacuous', name, `${name}, which ${model} never tests`, option ?? comment);
+  return gap('vacuous', name, `${title}, which ${model} never tests`, option ?? comment);
 }
 
 function translationGaps(subject: Subject): readonly Gap[] {

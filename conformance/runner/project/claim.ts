@@ -94,7 +94,9 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
     ...(allowsDeadlock(subject) ? ['deadlock'] : []),
   ]);
   const partial = new Set(
-    vacuityOf(answer, subject).flatMap(({ property, isPartial }) => (isPartial ? property : [])),
+    vacuityOf(answer, subject).flatMap(({ property, isPartial, untested }) =>
+      isPartial && untested === undefined ? property : [],
+    ),
   );
   const notes = [
     ...checkGaps(answer, subject),

@@ -95,15 +95,16 @@ export class Properties {
   /** The summary after a complete search, which shows the properties that no state tests. */
   get finalSummary(): SearchedProperties {
     const { summary, untested } = this;
-    const names = (untested?.names ?? []).filter((name) =>
-      this.all.every((property) => property.name !== name || this.checked.includes(property)),
+    const formulas = (untested?.formulas ?? []).filter(({ property }) =>
+      this.all.every((one) => one.name !== property || this.checked.includes(one)),
     );
-    if (names.length === 0) return summary;
+    if (formulas.length === 0) return summary;
+    const names = formulas.map(({ name }) => name);
     const isUntested = (title: string): boolean => names.includes(title.replace(/^\w+ /, ''));
     return {
       ...summary,
       checked: summary.checked.filter((title) => !isUntested(title)),
-      untested: names,
+      untested: formulas,
     };
   }
 
@@ -131,6 +132,14 @@ export class Properties {
     );
   }
 
+  /** Notes a state whose steps are compared. It may test an action property without any step. */
+  explore({ values }: { readonly values: State }): void {
+    if (this.untested?.needsExplored !== true) return;
+    loadValues(this.program, values);
+    this.program.assign(values);
+    this.untested.observe('explored state');
+  }
+
   /** The first property of this scope that is false in the state `to`, or of the step to it. */
   violated(
     scope: Property['scope'],
@@ -142,7 +151,7 @@ export class Properties {
     if (own.length === 0 || this.error !== undefined) return undefined;
     loadValues(this.program, from.values);
     this.program.assign(to.values);
-    this.untested?.observe(scope === 'step');
+    this.untested?.observe(scope === 'step' ? 'step' : 'state');
     return own.find((property) => {
       const isFalse = this.isFalse(property);
       if ((isFalse || isAudited) && this.error === undefined)

@@ -1,5 +1,11 @@
 /** Finds the properties that hold in the compared states only because none of them tests them. */
-import { type Model, type Program, vacuityWarnings, Watch } from '../../checker/index.ts';
+import {
+  type Model,
+  type Program,
+  type UntestedFormula,
+  vacuityWarnings,
+  Watch,
+} from '../../checker/index.ts';
 
 export class Untested {
   private readonly model: Model;
@@ -14,18 +20,20 @@ export class Untested {
   }
 
   /** Call it while the program holds the state or the step in which the properties hold. */
-  observe(isStep: boolean): void {
-    if (isStep) this.observer?.step();
-    else this.observer?.state(true, true);
+  observe(what: 'step' | 'state' | 'explored state'): void {
+    if (what === 'step') this.observer?.step();
+    else this.observer?.state(true, what === 'explored state');
   }
 
-  /** The properties of which no part was tested. This needs a complete search. */
-  get names(): readonly string[] {
-    const warnings = vacuityWarnings(this.model, this.watch);
-    return [
-      ...new Set(
-        warnings.flatMap(({ property, isPartial }) => (isPartial === false ? property : [])),
-      ),
-    ];
+  /** Whether a premise of an action property still waits for a state whose steps are explored. */
+  get needsExplored(): boolean {
+    const { watch } = this;
+    return watch.witnesses.all.some((one, n) => one.needsExplored && watch.status(n) === 'absent');
+  }
+
+  /** The properties and conjuncts that were never tested. This needs a complete search. */
+  get formulas(): readonly UntestedFormula[] {
+    const all = vacuityWarnings(this.model, this.watch).flatMap(({ untested }) => untested ?? []);
+    return [...new Map(all.map((formula) => [formula.name, formula])).values()];
   }
 }

@@ -28,6 +28,9 @@ function withVacuity(row: Row, testers: ReadonlyMap<string, string>, isFailure: 
   const judged = {
     ...row,
     testedElsewhere,
+    gaps: row.gaps?.filter(
+      ({ isAccepted, parts }) => isAccepted || !parts?.every((id) => testers.has(id)),
+    ),
     warnings: left.filter((warning) => warning !== problem),
   };
   return problem === undefined ? judged : { ...judged, status: 'vacuous', problem };

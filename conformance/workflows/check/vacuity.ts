@@ -7,23 +7,24 @@ import { type ConfigModel, type Problem, placeAt } from '../../runner/index-node
 
 export type Warning = Problem & {
   readonly parts?: VacuityWarning['parts'];
-  /** Set if the whole property is untested, and a comment expects that. */
+  /** The name of the gap that the warning explains, if it is one. */
+  readonly gap?: string | undefined;
+  /** Set if a comment expects that gap. */
   readonly isExpected?: boolean;
 };
 
-/**
- * A warning keeps its `parts` only if another model may make up for it. An `expect vacuous` comment
- * that is wrong gets a warning too.
- */
+/** An `expect vacuous` comment that is wrong gets a warning too. */
 export function vacuityOfModel(
   { vacuous = [], expectation }: ConfigModel,
   answer: Answer,
   subject: Subject,
 ): readonly Warning[] {
   const found = vacuityOf(answer, subject);
-  const isExpected = (name: string): boolean => vacuous.some(({ property }) => property === name);
+  const isExpected = (name?: string): boolean => vacuous.some(({ property }) => property === name);
   const isVacuous = (name: string): boolean =>
-    found.some(({ property, isPartial }) => property === name && isPartial !== true);
+    found.some(({ property, isPartial, untested }) =>
+      isPartial === true ? untested?.name === name : property === name,
+    );
   const isUndecided =
     expectation.verdict === 'holds' && (answer.verdict !== 'ok' || answer.runs !== undefined);
   const wrong = isUndecided ? [] : vacuous.filter(({ property }) => !isVacuous(property));
@@ -32,8 +33,9 @@ export function vacuityOfModel(
   return [
     ...found.map((warning) => ({
       ...vacuityProblem(warning, subject),
-      parts: warning.isPartial === true || isExpected(warning.property) ? warning.parts : undefined,
-      isExpected: warning.isPartial === false && isExpected(warning.property),
+      parts: warning.parts,
+      gap: warning.untested?.name,
+      isExpected: isExpected(warning.untested?.name),
     })),
     ...wrong.map((comment) => vacuityProblem({ ...comment, message }, subject)),
   ];

@@ -14,7 +14,9 @@ Again == []<>(x = 0)
 Half == x < 3 /\ Never
 Sum == 1 + 1 = 2
 Moves == []<><<Next>>_x
-Unsure == (x = 7 => FALSE) /\ (TLCGet("level") > 0 => x < 3)`;
+Halves == Half /\ (x = 8 => x > 9)
+Big == FALSE
+Off == x < 3 /\ (Big => x > 9)`;
 
 const folder = new Folder();
 folder.write({
@@ -59,9 +61,21 @@ describe('check', () => {
     expect((await check(...expected, '--inv', 'Never,Same')).code).toBe(21);
   });
 
+  it('has a gap for each untested conjunct, and an acceptance covers only the one that it names', async () => {
+    const accepting = (names: string): ReturnType<typeof check> => {
+      folder.write({
+        'Halves.cfg': `SPECIFICATION Spec\nINVARIANT Halves\n\\* expect vacuous: ${names}\n`,
+      });
+      return check('--config', 'Halves.cfg');
+    };
+    const { code, out } = await accepting('Halves, Halves.Half.Never');
+    expect([code, out.match(/(?<=expect vacuous: )\S+/g)]).toEqual([21, ['Halves.2']]);
+    expect(out).toContain('Halves.2 (`x = 8 => x > 9`), which Halves.cfg never tests');
+    expect((await accepting('Halves.2, Halves.Half.Never')).code).toBe(0);
+  });
+
   it.each([
-    ['has a conjunct that was tested', '--invariant', 'Half'],
-    ['has a conjunct that cannot be examined', '--invariant', 'Unsure'],
+    ['has a conjunct that a constant switches off', '--invariant', 'Off'],
     ['mentions no variable', '--invariant', 'Sum'],
     ['follows from the fairness', '--property', 'Moves'],
   ])('fails only with --fail-on-vacuity if the property %s', async (_, ...args) => {
@@ -129,6 +143,7 @@ Next == Turn
 Never == x = 7 => FALSE
 NeverSteps == [][x' = 7 => FALSE]_x
 Last == x = 2 => x > 0
+Half == Last /\ Never
 LastStep == [][x' = 0 => x = 2]_x`;
 
   it('has a gap for each property that no state or step tests, and lists only the others as checked', async () => {
@@ -138,7 +153,7 @@ LastStep == [][x' = 0 => x = 2]_x`;
       ...spec(
         'Dial',
         DIAL,
-        'INIT Init NEXT Next INVARIANTS Never Last PROPERTIES NeverSteps LastStep',
+        'INIT Init NEXT Next INVARIANTS Never Last Half PROPERTIES NeverSteps LastStep',
       ),
       'binding.mjs': `import { liveBinding } from ${JSON.stringify(LIVE.href)};
         export const dial = liveBinding({
@@ -150,7 +165,31 @@ LastStep == [][x' = 0 => x = 2]_x`;
     });
     const { code, out } = await project.run(['conform', '--workers', '1']);
     expect(code).toBe(21);
-    expect(out.match(/(?<=expect vacuous: )\w+/g)).toEqual(['Never', 'NeverSteps']);
-    expect(out).toMatch(/\nChecked +invariant Last, property LastStep, in the compared/);
+    expect(out.match(/(?<=expect vacuous: )\S+/g)).toEqual(['Never', 'Half.Never', 'NeverSteps']);
+    expect(out).toMatch(
+      /\nChecked +invariant Last, invariant Half, property LastStep, in the compared/,
+    );
+  });
+
+  it.each([
+    ['x = 2 => UNCHANGED x', '', 0],
+    ['x = 3 => UNCHANGED x', '', 21],
+    ['x = 2 => UNCHANGED x', 'CONSTRAINT Low', 21],
+  ])('judges [][%s]_x by the explored states, with %j', async (action, constraint, exit) => {
+    const project = new Folder();
+    onTestFinished(() => project.remove());
+    const body = `Init == x = 0\nTurn == x < 2 /\\ x' = x + 1\nNext == Turn\nLow == x < 2\nStays == [][${action}]_x`;
+    project.write({
+      ...spec('Dial', body, `INIT Init NEXT Next PROPERTY Stays ${constraint}`),
+      'binding.mjs': `import { liveBinding } from ${JSON.stringify(LIVE.href)};
+        export const dial = liveBinding({
+          spec: 'Dial.tla',
+          create: () => ({ x: 0 }),
+          handlers: { Turn(dial) { dial.x = Math.min(dial.x + 1, 2); } },
+          read: ({ x }) => ({ x }),
+        });`,
+    });
+    const { code, out } = await project.run(['conform', '--workers', '1']);
+    expect([code, out.includes('expect vacuous: Stays')], out).toEqual([exit, exit === 21]);
   });
 });

@@ -103,7 +103,7 @@ describe('vacuity', () => {
       \A m \in seen, n \in lost : n > m -- empty-set lost
       \A m \in seen \cap {x}, n \in seen : n > m -- empty-set seen \cap {x}
       ~\E n \in lost : n > x -- empty-set lost
-      ~\E n \in lost : TRUE
+      x < 9 /\ ~\E n \in lost : TRUE
       x = 0 => ~\E n \in seen : n > x
       x < 9 \/ \E n \in lost : n > x
       Small(seen) /\ Small(lost) -- empty-set Small(lost) lost
