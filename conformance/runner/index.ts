@@ -2,14 +2,26 @@
 
 export { pathsFile } from './adapters/check/export.ts';
 export {
+  type Action,
+  CHOICES,
+  type Driver,
   type Failure,
   type Fields,
+  isFailure,
   isFields,
   isList,
   type Json,
   ownFields,
+  type ResultWatcher,
+  type Setting,
 } from './adapters/contract/contract.ts';
-export { Unfinished } from './adapters/model/graph.ts';
+export {
+  type Edge,
+  edgesFrom,
+  merged,
+  type NodeState,
+  Unfinished,
+} from './adapters/model/graph.ts';
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
 export {

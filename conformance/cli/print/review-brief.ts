@@ -152,8 +152,10 @@ function changeSubject(
   const { action, model, refuted, example } = change;
   const path = example.state === undefined ? example.path.map(({ label }) => label) : undefined;
   const wasCompared = review.models.some((one) => one.name === model && one.unread === undefined);
+  // The specification says nothing about a result, so its agreement would mislead.
+  const hasRule = change.kind !== 'result';
   const agreement =
-    isAgreed && wasCompared ? `; rule and code agree ${extentOfAgreement(review)}` : '';
+    isAgreed && wasCompared && hasRule ? `; rule and code agree ${extentOfAgreement(review)}` : '';
   return {
     action,
     model,

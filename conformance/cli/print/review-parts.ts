@@ -18,6 +18,7 @@ export const KINDS: Readonly<Record<ModelChange['kind'], string>> = {
   appeared: 'is possible where it was not before',
   vanished: 'is no longer possible where it was before',
   elsewhere: 'leads to different states',
+  result: 'returns a different result',
 };
 
 /** The maximum number of lines for the changes of one step. */

@@ -35,6 +35,7 @@ export function reviewVerdict(review: Review): Verdict {
   const searched = compared.filter(({ method }) => method === 'search');
   const tested = compared.filter(({ method }) => method !== 'search');
   const notChecked = [...new Set(models.flatMap((model) => model.notChecked ?? []))];
+  const partlyCompared = [...new Set(models.flatMap((model) => model.partlyCompared ?? []))];
   const edited = checks
     .filter(({ mayWeaken }) => mayWeaken)
     .flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
@@ -72,6 +73,11 @@ export function reviewVerdict(review: Review): Verdict {
         violated === '' &&
         models.some((model) => !model.complete) &&
         'the two versions were not fully compared',
+    ),
+    bound(
+      'Not compared',
+      partlyCompared.length > 0 &&
+        `the parts of the results of ${firstFew(partlyCompared, MAX_ACTIONS)} that differ between runs or are not data`,
     ),
     ...limitNotes(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
     bound('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
@@ -155,6 +161,17 @@ export function extentOfAgreement({ models, isQuick }: Review): string {
 }
 
 function changedText(review: Review): string {
+  const changes = changesOf(review);
+  const returning = changes.flatMap(({ kind, action }) => (kind === 'result' ? action : []));
+  const ofResults =
+    returning.length > 0 &&
+    `The results of ${firstFew(returning)} differ from before, and the specification does not describe them.`;
+  const hasOnlyResults =
+    returning.length === changes.length && !review.checks.some(({ mayWeaken }) => mayWeaken);
+  return [ofResults, !hasOnlyResults && changedStepsText(review)].filter(Boolean).join(' ');
+}
+
+function changedStepsText(review: Review): string {
   if (review.models.some(({ unread }) => unread === undefined))
     return `${actions(review)}; specification and code agree ${extentOfAgreement(review)}.`;
   return changesOf(review).length === 0
@@ -211,8 +228,9 @@ function isAllNew({ models }: Review): boolean {
 
 function actions(review: Review): string {
   if (isAllNew(review)) return 'The binding is new';
-  const { length } = changedActions(review);
-  if (length > 0) return `The steps of ${counted(length, 'action')} differ from before`;
+  const steps = changesOf(review).filter(({ kind }) => kind !== 'result');
+  const { size } = new Set(steps.map(({ action }) => action));
+  if (size > 0) return `The steps of ${counted(size, 'action')} differ from before`;
   return review.isQuick || review.models.some(({ leftOut }) => leftOut !== undefined)
     ? 'The two versions were not fully compared'
     : 'The checks differ, but no step does';

@@ -117,9 +117,10 @@ export function changeText(
 ): string {
   const { models, model, steps, example } = change;
   const others = models.length === 1 ? '' : ` and ${counted(models.length - 1, 'other model')}`;
+  const extent = change.kind === 'result' ? 'Found' : counted(steps, 'step');
   return [
     headline(change, colors),
-    `  ${counted(steps, 'step')} in ${model}${others}. ${whereText(example)}`,
+    `  ${extent} in ${model}${others}. ${whereText(example)}`,
     ...whereLines(example, colors),
     `  ${colors.cyan(example.step)}`,
     ...outcomeLines(example, colors).map((line) => `    ${line}`),

@@ -8,6 +8,7 @@ import {
   type Entry,
   invalidBy,
   type Keyed,
+  type LiveModel,
   Reached,
   type Sameness,
   stepHash,
@@ -48,6 +49,8 @@ export interface Graph {
   readonly transitions: number;
   readonly depth: number;
   readonly complete: boolean;
+  /** The record of a stateful system's calls. */
+  readonly live: LiveModel | undefined;
 }
 
 /** The path to a state: the states on it, and the labels of the steps between them. */
@@ -80,6 +83,8 @@ export interface Side<N extends Keyed> {
    * disagree.
    */
   readonly refuted?: readonly number[];
+  /** Set for a stateful system. */
+  readonly live?: LiveModel | undefined;
 }
 
 export interface ExploreOptions {
@@ -204,6 +209,7 @@ export async function explore<N extends Keyed>(
     },
     stopped,
     sameness,
+    live: side.live,
     ...counts,
   };
 }

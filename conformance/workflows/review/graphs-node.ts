@@ -22,6 +22,7 @@ import {
 } from './job.ts';
 import { Labels } from './labels.ts';
 import { reviewLink, type Target } from './links-node.ts';
+import { compareResults, type ResultChanges } from './results-node.ts';
 import { compareGraphs } from './searched.ts';
 import { SpecSide } from './sides.ts';
 
@@ -66,7 +67,8 @@ export class GraphComparison {
     const { job } = this;
     const { old, now } = this.versions;
     const { own, pairs } = await this.explored(checked);
-    const changes = pairs.flatMap((pair) => this.changesIn(pair));
+    const inSteps = pairs.flatMap((pair) => this.changesIn(pair));
+    const { changes: inResults, partlyCompared } = await this.results(pairs);
     const graphs = [...(own === undefined ? [] : [own]), ...pairs.flatMap(([, ...both]) => both)];
     const isChildChanged = job.compares.code && [old, now].some(({ binding }) => isChild(binding));
     // A graph also counts the states just beyond the constraints, so the check's size comes first.
@@ -77,7 +79,8 @@ export class GraphComparison {
       ...(checked.unread !== undefined && { states: pairs[0]?.[2].count ?? 0 }),
       complete:
         hasPassed && !isChildChanged && !this.isTimeUp && graphs.every((graph) => graph.complete),
-      changes,
+      changes: [...inSteps, ...inResults],
+      partlyCompared,
       hashes: {
         before: this.hash(pairs.find(([side]) => side !== 'specification')?.[1]),
         after: this.hash(own),
@@ -112,6 +115,17 @@ export class GraphComparison {
     return old.live?.unproved?.includes(KEY_IS_WRONG)
       ? undefined
       : 'the code now depends on state that the key leaves out, so add that state to the key';
+  }
+
+  private async results(pairs: readonly GraphPair[]): Promise<ResultChanges> {
+    const [, before, after] = pairs.find(([side]) => side === 'code') ?? [];
+    const goOn = (): boolean => {
+      this.isTimeUp ||= !this.onProgress(after?.count ?? 0);
+      return !this.isTimeUp;
+    };
+    const found = await compareResults(this.job, this.versions, [before?.live, after?.live], goOn);
+    this.doubt ??= found.doubt;
+    return found;
   }
 
   private changesIn([side, before, after]: GraphPair): readonly ModelChange[] {

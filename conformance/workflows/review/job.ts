@@ -120,7 +120,9 @@ export const NOT_CHECKED_OUT =
   'a child process runs only in the working tree, so check out the version under review';
 
 /** Steps of one action that changed in the same way in one model. */
-export interface ModelChange extends Omit<Change, 'nearest'> {
+export interface ModelChange extends Omit<Change, 'nearest' | 'kind'> {
+  /** `result` means that a call returns something else. Only its first step is counted. */
+  readonly kind: Change['kind'] | 'result';
   /** `both` means that code and specification agree in each version, so both changed alike. */
   readonly side: 'code' | 'specification' | 'both';
   /** The type of the pure binding's event that takes the action, if their names differ. */
@@ -163,6 +165,8 @@ export interface ModelReview {
   readonly taken: readonly string[];
   /** The checks of the old binding that the new one lacks, such as `strangers`. */
   readonly removedChecks?: readonly string[] | undefined;
+  /** The actions whose results have parts that differ between runs, or that are not data. */
+  readonly partlyCompared?: readonly string[] | undefined;
   /** A property that the new specification violates. */
   readonly violated?: Violated | undefined;
   /** The properties that were left to `lockstep check`, if the others were checked. */

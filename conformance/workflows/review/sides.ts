@@ -30,6 +30,7 @@ const BATCH = 64;
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
   readonly boundsSteps: boolean;
+  readonly live: LiveModel | undefined;
   private readonly sides: Sides<S, A>;
   private readonly labels: Labels;
   private readonly check: PairCheck<S, A> | undefined;
@@ -41,7 +42,6 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private unexplained: ReadonlySet<Pair<S>> = new Set();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
   private readonly fields: WeakMap<A, string> = new WeakMap();
-  private readonly live: LiveModel | undefined;
   /** The steps of the specification, by their labels in `sides`. */
   private readonly specCalls: readonly (Call | undefined)[];
   private readonly specActions: ReadonlySet<string>;

@@ -46,6 +46,7 @@ import {
   TimeUp,
 } from './job.ts';
 import { Labels } from './labels.ts';
+import { compareResults } from './results-node.ts';
 import { SampledChanges } from './sampled-node.ts';
 import { Recorder, type Trails } from './trails.ts';
 
@@ -283,8 +284,13 @@ class ModelTest {
     if (oldTrails !== undefined) changes.inCode(oldTrails, trails);
     const { divergence, message } = earlier?.result ?? {};
     if (divergence !== undefined) changes.mended(divergence);
+    const results = await compareResults(job, versions, [oldTrails?.live, trails.live], () => {
+      this.goOn();
+      return true;
+    });
     return {
-      changes: changes.all(earlier?.result.verdict === 'identical'),
+      changes: [...changes.all(earlier?.result.verdict === 'identical'), ...results.changes],
+      partlyCompared: results.partlyCompared,
       removedChecks: removedChecks(old, now),
       hashes: { before: earlier && this.hash(earlier), after: this.hash(own) },
       leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut,

@@ -1,6 +1,13 @@
 /** Records the states that the test of one version has visited, and the runs that led to them. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { CodeSuccessor, type OnPair, type Pair, type Run, type Sides } from '../../runner/index.ts';
+import {
+  CodeSuccessor,
+  type LiveModel,
+  type OnPair,
+  type Pair,
+  type Run,
+  type Sides,
+} from '../../runner/index.ts';
 import { once } from '../../support/index.ts';
 import type { Step } from './edges.ts';
 import type { Identity } from './graph.ts';
@@ -28,6 +35,8 @@ export interface Trails {
   readonly generated: readonly Stop[];
   /** The stops of the runs in which the test has asked the specification. */
   readonly compared: ReadonlySet<Stop>;
+  /** The record of a stateful system's calls. */
+  readonly live: LiveModel | undefined;
 }
 
 const START = -1;
@@ -123,6 +132,7 @@ export class Recorder<S, A extends Tagged> {
       runs: [...walks, ...longWalks],
       generated,
       compared,
+      live: side.live,
     };
   }
 }

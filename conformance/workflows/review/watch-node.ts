@@ -114,8 +114,8 @@ export interface Uses {
 export const realOf = (file: string): string =>
   fs.existsSync(file) ? fs.realpathSync(file) : file;
 
-/** Runs a function without counting the files that it looks at. */
-function unwatched<T>(look: () => T): T {
+/** Runs a function without counting the files that it looks at, or a thread that it starts. */
+export function unwatched<T>(look: () => T): T {
   isPaused = true;
   try {
     return look();
