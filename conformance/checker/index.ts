@@ -205,6 +205,7 @@ export {
   type Expr,
   type ExprOf,
   forEachChild,
+  type Named,
   type OpSym,
   type ResolvedModule,
 } from './semantics/ir.ts';

@@ -136,6 +136,8 @@ export {
 } from './review/run-node.ts';
 export type { StepOutcome } from './review/shown-example.ts';
 export {
+  brokenIn,
+  formerProperties,
   isChanged,
   isRefuted,
   isSearchedFully,

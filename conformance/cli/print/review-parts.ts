@@ -1,9 +1,10 @@
 /** The sentences and lists that all formats of a review share. */
 import { linkText } from '../../explorer/index.ts';
 import type { Colors, Remarks } from '../../runner/index-node.ts';
-import { counted, groupBy, truncate } from '../../support/index.ts';
+import { counted, groupBy, truncate, uniqueBy } from '../../support/index.ts';
 import {
   type ActionChange,
+  brokenIn,
   type CheckChange,
   type ModelChange,
   type ModelReview,
@@ -107,6 +108,18 @@ function violations({ models }: Review): readonly Failure[] {
   });
 }
 
+function formerViolations(review: Review): readonly Failure[] {
+  const all = review.models.flatMap((model) =>
+    brokenIn(review, model).flatMap(({ name, change, violated }) => {
+      const which =
+        change === 'removed' ? 'which the change removes' : 'as it was before the change';
+      const title = `The specification violates ${name}, ${which}`;
+      return violated ? { ...violated, title, subject: name, model: model.name } : [];
+    }),
+  );
+  return uniqueBy(all, ({ subject }) => subject);
+}
+
 /** A difference between code and specification that no change of the code explains. */
 function differences(review: Review): readonly Failure[] {
   const found = differingModel(review);
@@ -124,7 +137,7 @@ function differences(review: Review): readonly Failure[] {
 }
 
 export function failuresOf(review: Review): readonly Failure[] {
-  return [...differences(review), ...violations(review)];
+  return [...differences(review), ...violations(review), ...formerViolations(review)];
 }
 
 export function checkText({ subject, change, before, after, models }: CheckChange): string {

@@ -72,6 +72,11 @@ export function reviewDocument(review: Review): unknown {
       refuted: model.refuted,
       difference: model.difference === undefined ? null : linked(model.difference),
       violated: model.violated === undefined ? null : withoutDiagram(model.violated),
+      former: (model.former ?? []).map(({ violated, ...property }) => ({
+        ...property,
+        violated: violated === undefined ? null : withoutDiagram(violated),
+      })),
+      partlyCompared: model.partlyCompared ?? [],
       notChecked: model.notChecked ?? [],
       unread: model.unread ?? null,
       leftOut: model.leftOut ?? null,

@@ -10,10 +10,12 @@ import {
   unfinished,
   type Verdict,
 } from '../../runner/index.ts';
-import { counted, duration, groupBy, sumOf } from '../../support/index.ts';
+import { counted, duration, groupBy, shellWords, sumOf } from '../../support/index.ts';
 import {
   boundsOf,
+  brokenIn,
   changesOf,
+  formerProperties,
   isChanged,
   isRefuted,
   isSearchedFully,
@@ -42,6 +44,9 @@ export function reviewVerdict(review: Review): Verdict {
   const never = review.neverTaken.flatMap(({ action, gap }) => (gap ? [] : action));
   const isWrong = isRefuted(review);
   const violated = violatedText(review);
+  const broken = [
+    ...new Set(models.flatMap((one) => brokenIn(review, one)).map(({ name }) => name)),
+  ];
   const open = models.filter((model) => isUnfinished(review, model));
   const claim = claimOf(review);
 
@@ -49,6 +54,7 @@ export function reviewVerdict(review: Review): Verdict {
     isWrong && finding('REFUTED', 'divergence', refutedText(review)),
     violated !== '' &&
       finding('VIOLATED', 'safety', `The specification does not satisfy ${violated}.`),
+    broken.length > 0 && finding('VIOLATED', 'safety', brokenText(review, broken)),
     review.failsOnChange && isChanged(review) && finding('CHANGED', 'divergence', claim.summary),
     open.length > 0 && unfinished(unfinishedText(review, open)),
     fact('Versions', review.names.join(' and ')),
@@ -168,7 +174,31 @@ function changedText(review: Review): string {
     `The results of ${firstFew(returning)} differ from before, and the specification does not describe them.`;
   const hasOnlyResults =
     returning.length === changes.length && !review.checks.some(({ mayWeaken }) => mayWeaken);
-  return [ofResults, !hasOnlyResults && changedStepsText(review)].filter(Boolean).join(' ');
+  return [...formerSentences(review), ofResults, !hasOnlyResults && changedStepsText(review)]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** Says which properties the change has removed or edited, and whether they still hold. */
+function formerSentences(review: Review): readonly string[] {
+  const worstFirst = formerProperties(review).toSorted(
+    (a, b) => Number(b.violated !== undefined) - Number(a.violated !== undefined),
+  );
+  const endings = groupBy(worstFirst, ({ change, violated, unchecked, isTested }) => {
+    const subject = change === 'removed' ? 'it' : 'its old formula';
+    if (violated) return `${change}, and ${subject} no longer holds`;
+    if (unchecked) return `${change}, and ${subject} was not checked`;
+    return `${change}, but ${subject} still holds${isTested ? ' in a test' : ''}`;
+  });
+  return [...endings].map(([ending, same]) => {
+    const names = firstFew(same.map(({ name }) => name));
+    return `${same.length === 1 ? names : `Each of ${names}`} was ${ending}.`;
+  });
+}
+
+function brokenText(review: Review, names: readonly string[]): string {
+  const options = shellWords(names.flatMap((name) => ['--accept', `weakened=${name}`]));
+  return [...formerSentences(review), `If that is intended, add ${options}`].join(' ');
 }
 
 function changedStepsText(review: Review): string {

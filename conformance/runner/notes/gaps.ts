@@ -49,6 +49,7 @@ export const GAP_KINDS = {
   // review
   uncompared: ['option'],
   unreached: ['option'],
+  weakened: ['option'],
 
   // mutate
   untried: ['option'],

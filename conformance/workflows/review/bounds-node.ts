@@ -238,6 +238,32 @@ export async function boundAlike(
   return both;
 }
 
+/**
+ * Builds a version's model with its own configuration and properties.
+ * @param beside a model whose heap and data files it shares
+ * @throws TlaError
+ */
+export function ownModelOf(home: string, selected: Selected, beside: Model): Model {
+  const { spec = selected.binding.spec } = selected.model;
+  const files = findSpec(home, spec, { config: join(dirname(spec), selected.model.config) });
+  const config = parseConfig(files.config);
+  const module = moduleOf({ home, root: files.spec, read: files.read, config });
+  const model = buildModel(module, config, beside.heap);
+  model.run.outside = beside.run.outside;
+  return model;
+}
+
+/**
+ * Builds the specification of a model with the constants and bounds of an old model.
+ * @throws TlaError
+ */
+export function withBoundsOf(home: string, selected: Selected, model: Model): Model {
+  const { config } = textsOf(home, selected.model.spec ?? selected.binding.spec, selected);
+  const bounded = buildModel(model.module, config, model.heap);
+  bounded.run.outside = model.run.outside;
+  return bounded;
+}
+
 const NO_BOUNDS: Partial<Config> = {
   constraints: [],
   actionConstraints: [],

@@ -5,8 +5,12 @@
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import {
+  type Callee,
   type CfgValue,
   type Config,
+  calledBy,
+  type Expr,
+  forEachChild,
   type Loc,
   orUndefined,
   parseConfig,
@@ -33,6 +37,7 @@ import {
 } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { fairnessOf } from './fairness-node.ts';
+import type { LostProperty } from './job.ts';
 
 /** A difference in what some models check. */
 export interface CheckChange {
@@ -273,6 +278,45 @@ export function changedChecks(before: Checks, after: Checks): readonly CheckChan
     }
   }
   return [...found.values()].sort((a, b) => Number(b.mayWeaken) - Number(a.mayWeaken));
+}
+
+const PROPERTY = /^(INVARIANT|PROPERTY) /;
+
+/**
+ * The properties of an old model that none of some new models checks in the same form. A
+ * configuration can also weaken a property by overriding a definition that it uses.
+ */
+export function lostProperties(
+  old: ModelChecks,
+  now: readonly ModelChecks[],
+): readonly Omit<LostProperty, 'model'>[] {
+  const isDeclared = (subject: string): boolean =>
+    old.module.constants.some(({ name }) => subject === `CONSTANT ${name}`);
+  const overridden = now
+    .flatMap(({ settings }) => differences(old.settings, settings))
+    .flatMap(({ subject }) =>
+      isDeclared(subject) ? [] : (/^CONSTANT (?:\w+!)?([^(]+)/.exec(subject)?.[1] ?? []),
+    );
+  return [...old.settings].flatMap(([subject, { hash }]) => {
+    if (!PROPERTY.test(subject)) return [];
+    const name = subject.replace(PROPERTY, '');
+    const kept = now.flatMap(({ settings }) => settings.get(subject) ?? []);
+    if (kept.length === 0) return { name, change: 'removed' };
+    const isSame = kept.some((one) => one.hash === hash) && !usesAny(old, name, overridden);
+    return isSame ? [] : { name, change: 'edited' };
+  });
+}
+
+/** Whether a definition is one of the named ones, or calls one of them. */
+function usesAny({ module }: ModelChecks, name: string, names: readonly string[]): boolean {
+  const root = module.lookup(name);
+  const used = new Set<Callee>(root?.k === 'op' && names.length > 0 ? [root] : []);
+  const visit = (x: Expr): void => {
+    for (const op of calledBy(x)) used.add(op);
+    forEachChild(x, visit);
+  };
+  for (const op of used) if (op.k === 'op' && op.body !== undefined) visit(op.body);
+  return [...used].some((op) => names.includes(op.name));
 }
 
 function differences(

@@ -129,7 +129,7 @@ async function confirmAgreement(
 
 function withOneVersion(job: ModelJob, version: Version): ModelJob {
   const compares = { code: false, spec: false, checks: false };
-  return { ...job, before: job[version], after: job[version], compares };
+  return { ...job, before: job[version], after: job[version], compares, former: [] };
 }
 
 /** A model's result stands only if the version takes the same steps when it runs alone. */

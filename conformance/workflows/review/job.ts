@@ -22,6 +22,8 @@ export interface ModelJob extends LinkedModel {
   readonly isNew: boolean;
   /** The parts that may differ between the versions. `checks` are the properties and the bounds. */
   readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
+  /** The old properties to check against the new specification. */
+  readonly former: readonly LostProperty[];
   /** Undefined for Lockstep's own protocols, which read no files. */
   readonly watched: Watched | undefined;
   /**
@@ -169,6 +171,7 @@ export interface ModelReview {
   readonly partlyCompared?: readonly string[] | undefined;
   /** A property that the new specification violates. */
   readonly violated?: Violated | undefined;
+  readonly former?: readonly FormerProperty[] | undefined;
   /** The properties that were left to `lockstep check`, if the others were checked. */
   readonly notChecked?: readonly string[] | undefined;
   /** Likely mistakes in the configuration or the binding. */
@@ -211,6 +214,23 @@ export interface Violated {
   readonly way: SpaceTime;
   /** Opens the violating state in the explorer. */
   readonly link: StateLink | undefined;
+}
+
+/** An invariant or a property of the old version that the new one has removed or edited. */
+export interface LostProperty {
+  readonly name: string;
+  readonly change: 'removed' | 'edited';
+  /** The old model that lists it, without the title of its binding. */
+  readonly model: string;
+}
+
+/** A lost property, checked against the new specification. */
+export interface FormerProperty extends LostProperty {
+  readonly violated?: Violated;
+  /** The reason why it could not be checked. */
+  readonly unchecked?: string;
+  /** True if it was checked only in a part of the model. */
+  readonly isTested?: true;
 }
 
 /** The review of a model in which nothing was compared. */

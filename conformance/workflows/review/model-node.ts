@@ -3,6 +3,7 @@ import type { AnyBinding } from '../../runner/index.ts';
 import { once, stopwatch } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
 import { bindingOf } from './bounds-node.ts';
+import { checkFormerProperties } from './former-properties-node.ts';
 import { inputDoubts } from './inputs-node.ts';
 import {
   emptyReview,
@@ -59,14 +60,23 @@ async function reviewed(
   const known: ModelReview = checked
     ? { ...checked, awaitsComparison: false }
     : { ...emptyReview(nameOf(job), job.binding, method), isNew: job.isNew };
-  if (!onProgress(0)) return checked ? known : { ...known, unread: TIME_IS_UP };
+  if (!onProgress(0)) {
+    const former = job.former.map((one) => ({ ...one, unchecked: TIME_IS_UP }));
+    return checked ? { ...known, former } : { ...known, unread: TIME_IS_UP };
+  }
 
   const onDifference = (differsIn: string | undefined): void => send({ differsIn });
   const found =
     method === 'search'
       ? await searchModel(job, bindings, onProgress)
       : await testModel(job, bindings, { onProgress, onDifference });
-  return { ...known, ...found, reached: [...(known.reached ?? []), ...reachedProbes()] };
+  const review = { ...known, ...found, reached: [...(known.reached ?? []), ...reachedProbes()] };
+  const isLast = !review.awaitsComparison && job.look === undefined;
+  if (!isLast || review.refuted > 0 || review.violated !== undefined) return review;
+  return {
+    ...review,
+    former: await checkFormerProperties(job, bindings, review.states, onProgress),
+  };
 }
 
 async function withDoubts(job: ModelJob, found: ModelReview): Promise<ModelReview> {

@@ -12,10 +12,16 @@ import {
   type Selected,
 } from '../../runner/index-node.ts';
 import { isFile, pathIn } from '../../support/index-node.ts';
-import { allModelsOf, type CheckChange, changedChecks, generatedIn } from './checks-node.ts';
+import {
+  allModelsOf,
+  type CheckChange,
+  changedChecks,
+  generatedIn,
+  lostProperties,
+} from './checks-node.ts';
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
 import type { Evidence } from './evidence-node.ts';
-import type { Method, ModelJob } from './job.ts';
+import type { LostProperty, Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { OwnCatalogue, ReviewRequest } from './request.ts';
 import type { Both, Ready } from './versions-node.ts';
@@ -56,7 +62,7 @@ export class Scope {
   private readonly changed: readonly string[];
   private readonly common: Omit<
     ModelJob,
-    'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew' | 'isShipped'
+    'binding' | 'model' | 'method' | 'compares' | 'former' | 'isExplored' | 'isNew' | 'isShipped'
   >;
 
   constructor(
@@ -136,17 +142,23 @@ export class Scope {
     // A child process has no old version to run. Without an edit, it only has to match the
     // specification.
     const code = isChild(binding) ? common.watched?.isEdited !== false : mayDiffer;
-    const all = allModelsOf([binding]).map((one) => ({
-      ...one,
-      compares: { code, ...this.specificationOf(one.name) },
-    }));
-    const withOtherSpec = all.filter(({ compares }) => compares.spec || compares.checks);
-    const affected = mayDiffer ? all : withOtherSpec;
     const isChosen = (one: Selected): boolean =>
       !isRaftBinding(binding) &&
       (options.model === undefined
         ? isDefault(one.model) || one.wide !== undefined
         : hasName(one, options.model));
+    const models = allModelsOf([binding]);
+    // One of the remaining models also checks the properties of the removed ones.
+    const heir = models.find((one) => isChosen(one) && one.wide === undefined);
+    const all = models.map((one) => ({
+      ...one,
+      compares: { code, ...this.specificationOf(one.name) },
+      former: [...this.lostIn(one, [one]), ...(one === heir ? this.lostWith(title, models) : [])],
+    }));
+    const withOtherSpec = all.filter(
+      ({ compares, former }) => compares.spec || compares.checks || former.length > 0,
+    );
+    const affected = mayDiffer ? all : withOtherSpec;
     // Each of Lockstep's specifications is compared only once, preferably by a binding that matches
     // it step for step.
     const isCovered =
@@ -161,11 +173,12 @@ export class Scope {
         binding: title,
         model: one.model.name,
         method: methodOf(one),
+        former: one.former,
         expectedStates: expectedStates(catalogue, one),
         hasGeneratedStates: generatedIn(one) > 0,
         isExplored: isExplored && one.model.spec === undefined,
         compares: { ...one.compares, spec: one.compares.spec && !isCovered },
-        isShipped: after.isOwn && !isNew && !one.compares.spec && !one.compares.checks,
+        isShipped: after.isOwn && !isNew && !withOtherSpec.includes(one),
         isNew,
         ...(isNew && this.withoutOldVersion(one.name)),
       }));
@@ -178,6 +191,21 @@ export class Scope {
       notRun: affected.filter((one) => !isChosen(one)).map(({ name }) => name),
       isLeftOut: isEdited && !affected.some(isChosen),
     };
+  }
+
+  /** The old properties of a model that these new models lack. */
+  private lostIn({ name, model }: Selected, models: readonly Selected[]): readonly LostProperty[] {
+    const old = this.before.checks.get(name);
+    const now = models.flatMap((one) => this.after.checks.get(one.name) ?? []);
+    if (old === undefined || now.length === 0) return [];
+    return lostProperties(old, now).map((one) => ({ ...one, model: model.name }));
+  }
+
+  /** The properties that a binding has lost together with their default models. */
+  private lostWith(title: string, models: readonly Selected[]): readonly LostProperty[] {
+    return allModelsOf(this.before.bindings.filter((one) => titleOf(one) === title))
+      .filter(({ name, model }) => isDefault(model) && !this.after.checks.has(name))
+      .flatMap((removed) => this.lostIn(removed, models));
   }
 
   /** Nothing shows which files another program uses, so for it every file counts. */

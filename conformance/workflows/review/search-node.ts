@@ -18,15 +18,11 @@ import {
 import { endOf } from '../../explorer/index.ts';
 import {
   type AnyBinding,
-  actionText,
   BindingError,
   CHANCE_OR_CLOCK,
-  reportModel,
-  spaceTime,
   uncheckedProperties,
 } from '../../runner/index.ts';
 import { isChild, isLive } from '../../runner/index-node.ts';
-import { oneLine } from '../../support/index.ts';
 import { removedChecks } from './binding-checks.ts';
 import {
   type Bindings,
@@ -42,6 +38,7 @@ import { explainCounterexample } from './counterexample-node.ts';
 import { GraphComparison, stateLimit } from './graphs-node.ts';
 import { type ModelJob, type ModelReview, NOT_CHECKED_OUT, type OnProgress } from './job.ts';
 import { reviewLink } from './links-node.ts';
+import { violationIn } from './violation.ts';
 
 /** @throws TlaError if the new version cannot be loaded */
 export async function searchModel(
@@ -189,11 +186,11 @@ async function checkProperties(
   onProgress: OnProgress,
 ): Promise<PropertyCheck> {
   const model = await newModel(job, binding);
-  const { heap } = model;
-  const { verdict, property, trace, complete, message } = checkModel(
+  const result = checkModel(
     { ...model, liveness: [], postconditions: [] },
     { checkDeadlock: false, maxStates, onProgress: ({ distinct }) => void onProgress(distinct) },
   );
+  const { verdict, property, trace, complete, message } = result;
   if (verdict === 'ok')
     return {
       warnings: model.warnings,
@@ -204,30 +201,18 @@ async function checkProperties(
         liveness: model.liveness,
       }).notChecked,
     };
-  const moments = (trace?.states ?? []).map(({ action, values }) => ({
-    label: oneLine(actionText(heap, action)),
-    action,
-    values,
-  }));
-  const way = spaceTime(heap, reportModel(model).variables, moments);
+  const violated = violationIn(model, result);
   if (verdict === 'assumption') {
     // An assumption without a name is already called `assumption 1`.
     const name = `assumption ${property?.replace(/^assumption /, '')}`;
-    return { violated: { property: name, path: [], way, link: undefined } };
+    return { violated: { ...violated, property: name, path: [] } };
   }
   if (verdict !== 'safety')
     return {
       unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check`,
     };
-  const path = moments.flatMap(({ action, label }) => (action === undefined ? [] : label));
-  const states = moments.map(({ values }) => values);
+  const states = (trace?.states ?? []).map(({ values }) => values);
   const program = KeptProgram.ofValues(withoutProperties(model));
-  return {
-    violated: {
-      property: property ?? '',
-      path,
-      way,
-      link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, states) }),
-    },
-  };
+  const link = reviewLink(job, { binding, program, find: (machine) => endOf(machine, states) });
+  return { violated: { ...violated, link } };
 }

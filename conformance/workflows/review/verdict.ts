@@ -1,7 +1,7 @@
 /** Decides which results of a review are gaps, and which leave it unfinished. */
 import { type Acceptance, type Gap, gap } from '../../runner/index.ts';
 import { counted, groupBy } from '../../support/index.ts';
-import { type ModelReview, ONLY_NEW, TIME_IS_UP } from './job.ts';
+import { type FormerProperty, type ModelReview, ONLY_NEW, TIME_IS_UP } from './job.ts';
 import type { Review } from './run-node.ts';
 import type { Unreached } from './unreached-node.ts';
 
@@ -64,7 +64,30 @@ export function reviewGaps(review: Review): readonly Gap[] {
       label: 'UNREACHED',
     }),
   );
-  return [...uncompared, ...unreached];
+  const weakened = formerProperties(review).flatMap(({ name, change, violated, unchecked }) => {
+    const subject = change === 'removed' ? `the removed ${name}` : `${name} as it was`;
+    const reason = violated ? 'which no longer holds' : unchecked && `because ${unchecked}`;
+    return reason ? gap('weakened', name, `${subject}, ${reason}`, acceptance) : [];
+  });
+  return [...weakened, ...uncompared, ...unreached];
+}
+
+/** The properties that the change has removed or edited, each with its worst result. */
+export function formerProperties({ models }: Review): readonly FormerProperty[] {
+  const all = models.flatMap(({ former = [] }) => former);
+  return [...groupBy(all, ({ name }) => name).values()].map(
+    (same) =>
+      same.find(({ violated }) => violated) ??
+      same.find(({ unchecked }) => unchecked) ??
+      same.find(({ isTested }) => isTested) ??
+      same[0],
+  );
+}
+
+/** The former properties that a model violates, unless the user has accepted that. */
+export function brokenIn(review: Review, { former = [] }: ModelReview): readonly FormerProperty[] {
+  const accepted = review.accepted?.weakened ?? [];
+  return former.filter(({ name, violated }) => violated !== undefined && !accepted.includes(name));
 }
 
 /** Only a version that has run in full shows what its models cannot reach. */

@@ -37,6 +37,22 @@ export const OF_REVIEW: readonly GapExample[] = [
     command: REVIEW,
   },
   {
+    kind: 'weakened',
+    title: 'a removed invariant of a renamed variable',
+    files: {
+      ...SWITCH,
+      'Switch.tla': SWITCH['Switch.tla'].replace('====', 'Typed == on \\in BOOLEAN\n===='),
+      'Switch.cfg': `${SWITCH['Switch.cfg']}INVARIANT Typed\n`,
+      'switch.mjs': FLIP,
+    },
+    edits: {
+      'Switch.tla': SWITCH['Switch.tla'].replaceAll(/\bon\b/g, 'lit'),
+      'Switch.cfg': SWITCH['Switch.cfg'],
+      'binding.mjs': SWITCH['binding.mjs'].replace('=> ({ on })', '=> ({ lit: on })'),
+    },
+    command: REVIEW,
+  },
+  {
     kind: 'hidden',
     title: 'of the check that review relies on',
     files: {
