@@ -169,7 +169,7 @@ export {
 export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.ts';
 export { symmetryAuditOf } from './explore/symmetry-audit.ts';
 export { joiningView } from './explore/temporal-search.ts';
-export { vacuityWarnings } from './explore/vacuity.ts';
+export { testedParts, vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
 export {
   type End,

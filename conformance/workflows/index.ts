@@ -49,6 +49,7 @@ export {
   type Replaying,
   type Task,
   type TraceReport,
+  withoutClosedGaps,
   withoutReport,
 } from './conform/model-report.ts';
 export { isExample, sameBug } from './conform/same-bug.ts';

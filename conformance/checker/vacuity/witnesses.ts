@@ -125,7 +125,9 @@ export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
   ];
   const finder = new Finder(analysis, new Strings(model));
   for (const root of roots) {
-    const own = roots.filter(({ name }) => name === root.name);
+    const own = roots
+      .filter(({ name }) => name === root.name)
+      .sort(({ x: { loc: a } }, { x: { loc: b } }) => a.line - b.line || a.col - b.col);
     finder.property(root, own.length > 1 ? `${root.name}.${own.indexOf(root) + 1}` : root.name);
   }
   return finder;

@@ -15,6 +15,7 @@ import {
   type Task,
   untakenByTraces,
   untakenIn,
+  withoutClosedGaps,
 } from '../../workflows/index.ts';
 import { conformDocument, conformText } from '../print/conform.ts';
 import type { AcceptFlag } from '../shared/accept.ts';
@@ -163,7 +164,7 @@ export function reportOf(found: Found, command: string): ConformReport {
     : undefined;
   const report = {
     ...overallVerdict(models, task, flags.shard !== undefined),
-    models,
+    models: withoutClosedGaps(models),
     task,
     untaken,
     coverage,

@@ -86,7 +86,7 @@ function modelDocument(model: ModelReport): unknown {
     unproved: result.unproved,
     assumed: result.complete ? result.assumed : undefined,
     sameness: result.sameness,
-    properties: result.properties,
+    properties: result.properties && propertiesDocument(result.properties),
     audit: result.audit,
     violation: result.violation && {
       ...result.violation,
@@ -97,6 +97,20 @@ function modelDocument(model: ModelReport): unknown {
     message: result.message,
     divergence,
     traces: traces.length === 0 ? undefined : traces.map(traceDocument),
+  };
+}
+
+function propertiesDocument({
+  checked,
+  notChecked,
+  temporal = [],
+  untested = [],
+}: NonNullable<ModelReport['result']['properties']>): object {
+  const names = untested.map(({ name }) => name);
+  return {
+    checked: [...checked, ...temporal],
+    notChecked,
+    ...(names.length > 0 && { untested: names }),
   };
 }
 

@@ -37,6 +37,7 @@ import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
 import { gapsOf } from './limits.ts';
 import { limitOf } from './stops.ts';
+import { withTemporalProperties } from './temporal.ts';
 import { untestedGaps } from './untested-gaps.ts';
 
 /** A model of a binding, ready to run. */
@@ -126,7 +127,7 @@ class ModelCheck {
   }
 
   async run(): Promise<LiveResult> {
-    const { result, paths } = await this.compare().catch((error: unknown) => ({
+    const { result, paths } = await this.check().catch((error: unknown) => ({
       result: stoppedResult(limitOf(error), this.last),
       paths: undefined,
     }));
@@ -144,6 +145,15 @@ class ModelCheck {
       result: { ...found, ...(gaps.length > 0 && { gaps }), ...(coverage && { coverage }) },
       paths,
     };
+  }
+
+  private async check(): Promise<LiveResult> {
+    const { model, selected } = this.loaded;
+    const compared = await this.compare();
+    // A property-based test has constants that are too large for a search.
+    if (selected.wide !== undefined) return compared;
+    const goOn = (): void => this.onProgress(this.last);
+    return { ...compared, result: withTemporalProperties(compared.result, model, goOn) };
   }
 
   private async compare(): Promise<LiveResult> {

@@ -15,7 +15,8 @@ export function untestedGaps(
 ): readonly Gap[] {
   if (configSource === undefined) return [];
   const config = typedPath(cwd, resolve(cwd, configSource.path));
-  return (summary?.untested ?? []).map((formula) =>
-    vacuityGap(formula, config, acceptedIn(configSource)),
-  );
+  return (summary?.untested ?? []).map(({ parts, ...formula }) => ({
+    ...vacuityGap(formula, config, acceptedIn(configSource)),
+    ...(parts && { parts }),
+  }));
 }

@@ -58,9 +58,16 @@ export interface PropertySummary {
   readonly notChecked: readonly string[];
 }
 
+/** Another model closes the gap if it tests all of `parts`. */
+export type UntestedParts = UntestedFormula & Pick<Gap, 'parts'>;
+
 export interface SearchedProperties extends PropertySummary {
   /** The formulas that hold only vacuously. A wholly untested property is in neither list. */
-  readonly untested?: readonly UntestedFormula[];
+  readonly untested?: readonly UntestedParts[];
+  /** The ids of the tested parts, which close the gaps of the other models. */
+  readonly testedParts?: readonly string[];
+  /** The temporal properties that the model checker has confirmed. They are in neither list. */
+  readonly temporal?: readonly string[];
 }
 
 /** A property that is false at the end of a path that both sides take. */
@@ -70,6 +77,11 @@ export interface Violation {
   /** The location of its definition. */
   readonly source: string;
   readonly path: readonly PathStep[];
+  /**
+   * For a temporal property, the index of the state to which the path returns forever. Such a path
+   * comes from the specification alone.
+   */
+  readonly loop?: number;
 }
 
 export interface LockstepResult {

@@ -55,8 +55,8 @@ export function inAlgorithm(warning: VacuityWarning): VacuityWarning {
   return typeof loc === 'object' ? { ...warning, loc } : warning;
 }
 
-export function vacuityLine({ property, message, loc }: Warning): string {
-  return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${property}: ${message}`;
+export function vacuityLine({ property, untested, message, loc }: Warning): string {
+  return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${untested?.name ?? property}: ${message}`;
 }
 
 /** A gap for each property of which no part was tested, and for each untested conjunct of others. */

@@ -94,17 +94,19 @@ export class Properties {
 
   /** The summary after a complete search, which shows the properties that no state tests. */
   get finalSummary(): SearchedProperties {
-    const { summary, untested } = this;
-    const formulas = (untested?.formulas ?? []).filter(({ property }) =>
+    const { summary } = this;
+    if (this.untested === undefined) return summary;
+    const { untested, testedParts } = this.untested.findings;
+    const formulas = untested.filter(({ property }) =>
       this.all.every((one) => one.name !== property || this.checked.includes(one)),
     );
-    if (formulas.length === 0) return summary;
     const names = formulas.map(({ name }) => name);
     const isUntested = (title: string): boolean => names.includes(title.replace(/^\w+ /, ''));
     return {
       ...summary,
       checked: summary.checked.filter((title) => !isUntested(title)),
       untested: formulas,
+      testedParts,
     };
   }
 

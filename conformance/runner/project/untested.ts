@@ -2,10 +2,13 @@
 import {
   type Model,
   type Program,
-  type UntestedFormula,
+  testedParts,
+  type VacuityWarning,
   vacuityWarnings,
   Watch,
 } from '../../checker/index.ts';
+import { groupBy } from '../../support/index.ts';
+import type { SearchedProperties, UntestedParts } from '../compare/result.ts';
 
 export class Untested {
   private readonly model: Model;
@@ -32,8 +35,21 @@ export class Untested {
   }
 
   /** The properties and conjuncts that were never tested. This needs a complete search. */
-  get formulas(): readonly UntestedFormula[] {
-    const all = vacuityWarnings(this.model, this.watch).flatMap(({ untested }) => untested ?? []);
-    return [...new Map(all.map((formula) => [formula.name, formula])).values()];
+  get findings(): Required<Pick<SearchedProperties, 'untested' | 'testedParts'>> {
+    const { model, watch } = this;
+    const warnings = vacuityWarnings(model, watch);
+    return { untested: untestedIn(warnings), testedParts: testedParts(model, watch, warnings) };
   }
+}
+
+/** The formulas that some warnings call untested, each one once. */
+export function untestedIn(
+  warnings: readonly Pick<VacuityWarning, 'untested' | 'parts'>[],
+): readonly UntestedParts[] {
+  const causes = warnings.flatMap(({ untested, parts }) => (untested ? { untested, parts } : []));
+  return [...groupBy(causes, ({ untested }) => untested.name).values()].map((own) =>
+    own.some(({ parts }) => parts === undefined)
+      ? own[0].untested
+      : { ...own[0].untested, parts: own.flatMap(({ parts = [] }) => parts) },
+  );
 }

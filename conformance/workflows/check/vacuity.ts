@@ -42,9 +42,10 @@ export function vacuityOfModel(
 }
 
 export function vacuityProblem(
-  { property, message, loc }: ReturnType<typeof vacuityOf>[number],
+  { property, untested, message, loc }: ReturnType<typeof vacuityOf>[number],
   subject: Subject,
 ): Problem {
+  const name = untested?.name ?? property;
   const places = [loc === undefined ? { file: subject.spec, line: 1 } : placeAt(loc)];
-  return { rule: 'vacuity', message: `${property}: ${message}`, places, trace: [], details: '' };
+  return { rule: 'vacuity', message: `${name}: ${message}`, places, trace: [], details: '' };
 }

@@ -18,7 +18,7 @@ import {
   type Report,
   type TraceStep,
 } from '../../runner/index-node.ts';
-import { type ConformReport, detailsOf, type ModelReport } from './model-report.ts';
+import { type ConformReport, detailsOf, type ModelReport, ruleOf } from './model-report.ts';
 import { isExample, sameBug } from './same-bug.ts';
 import { conformVerdict } from './verdict.ts';
 import { modelVerdict, wordOf } from './verdict-models.ts';
@@ -144,12 +144,10 @@ function modelFinding(model: ModelReport): Finding {
   const whole = specOf(model);
   const details = stripVTControlCharacters(detailsOf(model)).trimEnd();
   if (result.violation !== undefined) {
-    const { kind, source } = result.violation;
-    const rule = kind === 'assumption' || kind === 'deadlock' ? kind : 'safety';
     return problemFinding(of, 'failed', {
-      rule,
+      rule: ruleOf(result.violation),
       message: result.message ?? '',
-      places: [parsePlace(source)],
+      places: [parsePlace(result.violation.source)],
       details,
     });
   }

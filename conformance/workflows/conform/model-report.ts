@@ -191,6 +191,16 @@ export function withGaps(report: ModelReport, more: readonly Gap[]): ModelReport
   return { ...report, result: { ...result, gaps: [...(result.gaps ?? []), ...more] } };
 }
 
+/** One model may test the part of a property that another one leaves untested. */
+export function withoutClosedGaps(models: readonly ModelReport[]): readonly ModelReport[] {
+  const tested = new Set(models.flatMap(({ result }) => result.properties?.testedParts ?? []));
+  const isOpen = ({ parts }: Gap): boolean => parts?.every((id) => tested.has(id)) !== true;
+  return models.map((model) => {
+    const { gaps } = model.result;
+    return gaps ? { ...model, result: { ...model.result, gaps: gaps.filter(isOpen) } } : model;
+  });
+}
+
 export interface Untaken {
   readonly binding: string;
   readonly action: string;
@@ -330,6 +340,14 @@ export function violationOf({ verdict, models }: ConformReport): LockstepResult[
   return verdict === 'incomplete'
     ? models.find((m) => m.result.violation !== undefined)?.result.violation
     : undefined;
+}
+
+/** The name of a violation's exit code, and of its rule in a report. */
+export function ruleOf(
+  violation: LockstepResult['violation'],
+): 'assumption' | 'deadlock' | 'liveness' | 'safety' {
+  if (violation?.kind === 'assumption' || violation?.kind === 'deadlock') return violation.kind;
+  return violation?.loop === undefined ? 'safety' : 'liveness';
 }
 
 /** How often a model has taken each action. */

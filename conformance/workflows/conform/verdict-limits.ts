@@ -44,6 +44,9 @@ function propertyFacts(
   const checked = [...new Set(summaries.flatMap((one) => one.checked))].filter(
     (title) => !notChecked.includes(title),
   );
+  const temporal = [...new Set(summaries.flatMap((one) => one.temporal ?? []))].filter(
+    (title) => !notChecked.includes(title),
+  );
   const isSubset = models.some(
     ({ relation, result }) => relation === 'refines' || result.choices !== undefined,
   );
@@ -61,7 +64,12 @@ function propertyFacts(
     ...propertyNames(notChecked),
   ];
   return [
-    fact('Checked', checked.length > 0 && `${propertyNames(checked).join(', ')}, ${where}`),
+    fact(
+      'Checked',
+      checked.length > 0 && `${propertyNames(checked).join(', ')}, ${where}`,
+      temporal.length > 0 &&
+        `${propertyNames(temporal).join(', ')}, in all behaviours of the specification`,
+    ),
     bound('Not checked', left.length > 0 && left.join(', ')),
     commandFact('To check', left.length > 0 ? checkCommand : undefined),
   ];

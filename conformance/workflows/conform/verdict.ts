@@ -18,6 +18,7 @@ import {
   type ConformReport,
   isWide,
   type ModelReport,
+  ruleOf,
   type TraceReport,
   violationOf,
   worstOf,
@@ -100,12 +101,12 @@ function failure(report: ConformReport): readonly Note[] | undefined {
   const trace = worst.traces.find(({ verdict }) => verdict === 'divergent');
 
   const cause = sentence(causeOf(worst, trace));
-  const { kind } = violationOf(report) ?? {};
-  const exit = kind === 'assumption' || kind === 'deadlock' ? kind : 'safety';
+  const exit = ruleOf(violationOf(report));
+  const path = exit === 'liveness' ? '' : ', on a path that the code takes too';
   return [
     isViolation ? finding('VIOLATED', exit, cause) : finding('DIVERGENT', 'divergence', cause),
     ...modelFacts([worst]),
-    fact('Where', isOfSpecification && 'in the specification, on a path that the code takes too'),
+    fact('Where', isOfSpecification && `in the specification${path}`),
     bound('Limits', worst.divergence?.mayBeUnreachable && 'the state may be unreachable'),
     fact('Trace', worst.divergence === undefined && trace?.name),
     fact('Also failed', namesOf(others)),

@@ -19,6 +19,7 @@ import {
   type ModelReport,
   overallVerdict,
   type Search,
+  withoutClosedGaps,
 } from '../conform/model-report.ts';
 import { untakenIn } from '../conform/untaken.ts';
 import { conformVerdict } from '../conform/verdict.ts';
@@ -135,7 +136,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined;
   const report: ConformReport = {
     ...overallVerdict(models),
-    models,
+    models: withoutClosedGaps(models),
     task,
     untaken: untakenIn(models, options.model !== undefined && coverage === 'actions'),
     coverage: guards,

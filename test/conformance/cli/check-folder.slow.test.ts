@@ -181,7 +181,7 @@ describe('lockstep check FOLDER', () => {
       'M.cfg': config('', 'INVARIANT Parts', 2),
       'M_more.cfg': config('', 'INVARIANT Parts', 3),
     });
-    const vacuous = matching(/^vacuous: Parts: /);
+    const vacuous = matching(/^vacuous: Parts\.\d: /);
     expect(await check('--fail-on-vacuity')).toEqual([
       21,
       { 'M.cfg': vacuous, 'M_more.cfg': vacuous },
@@ -190,7 +190,7 @@ describe('lockstep check FOLDER', () => {
     const { code, out } = await folder.run(['check', '.', '--fail-on-vacuity', '--json']);
     expect([code, JSON.parse(out).models[0]]).toMatchObject([
       0,
-      { warnings: [], testedElsewhere: [{ by: ['M_more.cfg'] }] },
+      { warnings: [], testedElsewhere: Array(3).fill({ by: ['M_more.cfg'] }) },
     ]);
     expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(21);
   });
@@ -205,7 +205,7 @@ describe('lockstep check FOLDER', () => {
       folder.write({ 'M_other.cfg': `${text}CONSTANT ${override}` });
       expect(await check('--fail-on-vacuity')).toEqual([
         21,
-        { 'M.cfg': matching(/^vacuous: Inv: /), 'M_other.cfg': 'passed' },
+        { 'M.cfg': matching(/^vacuous: Inv\.2: /), 'M_other.cfg': 'passed' },
       ]);
     },
   );
