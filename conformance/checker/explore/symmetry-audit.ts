@@ -1,5 +1,5 @@
 /**
- * Tests a declared SYMMETRY on a sample of the states that a search expands.
+ * Tests a declared SYMMETRY on the states that a search expands. A large search gets a sample.
  *
  * The search expands one state of each class, and takes it to stand for all its permutations. That
  * is wrong if the specification treats a value differently, as `CHOOSE n \in Node : TRUE` may. So
@@ -35,6 +35,10 @@ import type { Canonical } from './symmetry.ts';
  * permuted values stay in memory.
  */
 const ALLOWANCE: Allowance = { earned: (generated) => 30 * Math.sqrt(generated), maxGap: 0 };
+/** Until this much work is done, every state is tested under every permutation. */
+const FULL_WORK = 500_000;
+/** That applies up to the permutations of five values. With more, one state costs too much. */
+const FULL_PERMUTATIONS = 120;
 /** The work of permuting a state and evaluating its invariants in full. */
 const WORK_PER_STATE = 10;
 const WORK_PER_IMAGE = 0.1;
@@ -88,7 +92,8 @@ export class SymmetryAudit {
   /** The invariants that have to be tested. */
   private readonly invariants: readonly Predicate[];
   private readonly holdsByForm: boolean;
-  private work = 0;
+  /** It starts below zero, so that the full test is not charged to the sample. */
+  private work: number;
   private turn = 0;
 
   constructor(
@@ -101,6 +106,7 @@ export class SymmetryAudit {
     this.symmetry = symmetry;
     this.permutations = permutations;
     this.isExhaustive = isExhaustive;
+    this.work = permutations.length <= FULL_PERMUTATIONS ? -FULL_WORK : 0;
     this.isRepeatable = !usesChanceOrClock(program.model) && !hasEffects(program.model);
     this.sample = new Sample(program.instances, ALLOWANCE);
 
@@ -124,7 +130,7 @@ export class SymmetryAudit {
   /** Whether to test the state whose steps `sample` has just seen. */
   wants(level: number, generated: number): boolean {
     if (this.holdsByForm || !this.isRepeatable) return false;
-    return this.isExhaustive || this.sample.includes(level, generated, this.work);
+    return this.testsAll || this.sample.includes(level, generated, this.work);
   }
 
   /**
@@ -146,9 +152,13 @@ export class SymmetryAudit {
     }
   }
 
+  private get testsAll(): boolean {
+    return this.isExhaustive || this.work < 0;
+  }
+
   private chosen(): readonly Permutation[] {
     const { permutations } = this;
-    if (this.isExhaustive || permutations.length <= SAMPLED_PERMUTATIONS) return permutations;
+    if (this.testsAll || permutations.length <= SAMPLED_PERMUTATIONS) return permutations;
     return Array.from({ length: SAMPLED_PERMUTATIONS }, () => {
       this.turn = (this.turn + STRIDE) % permutations.length;
       return nth(permutations, this.turn);

@@ -188,14 +188,25 @@ Next == Count /\ (TRUE \/ ${formula})`,
   });
 });
 
+it.each([9, 13, 17])('a small search finds an asymmetry that only one state shows (%i)', (n) => {
+  const definitions = `Rare == x[Last] = ${n} /\\ {x[n] : n \\in Node} = {9, 13, 17}
+    Next == Count
+    Safe == ~Rare`;
+  const { model } = loaded(...counters(definitions, 'INVARIANT Safe', 20));
+  // The search itself finds the violation if it happens to keep that permutation.
+  expect(checkModel(model).message).toMatch(/invariant Safe/i);
+});
+
 describe('the sample of a large search', () => {
   const large = (definitions: string, lines: string, options?: CheckOptions) =>
     checkModel(loaded(...counters(definitions, lines, 60)).model, options);
 
-  it('is small, and the same in every run', () => {
+  it('grows slowly, and is the same in every run', () => {
     const definitions = 'Next == Count /\\ Sum >= 0';
     const { distinct, audit } = large(definitions, '');
-    expect(audit?.permuted).toBeLessThan(distinct / 50);
+    const smaller = checkModel(loaded(...counters(definitions, '', 40)).model);
+    const more = (audit?.permuted ?? Infinity) - (smaller.audit?.permuted ?? 0);
+    expect(more).toBeLessThan((distinct - smaller.distinct) / 50);
     expect(large(definitions, '').audit).toEqual(audit);
   });
 
