@@ -19,6 +19,7 @@ Always == []Small
 Slow == [][x' = x + 1]_x
 Rising == [][x' > x]_x
 Ends == <>(x > 1)
+Stays == [](x > 1 => [](x > 1))
 Broken == <<1>>[x] = 1`;
   folder.write(spec('M', `${body}\n${more}`, `INIT Init\nNEXT Next\n${config}`));
 }
@@ -55,6 +56,7 @@ describe.each([
     ['INVARIANT Positive', /Invariant Positive does not hold.*In the initial state/s],
     ['PROPERTY Always', /Always does not hold/],
     ['PROPERTY Slow', /Property Slow does not hold.*1 step.*x = 2/s],
+    ['PROPERTY Ends', /Property Ends does not hold if the path stays in its last state/],
     ['INVARIANT Broken', /invariant Broken could not be evaluated/],
   ])(
     'a conformance test fails if an invariant or property in the .cfg file is violated or cannot be evaluated (%s)',
@@ -65,10 +67,11 @@ describe.each([
   );
 
   test("conform's result says which of the configured properties it checked and which it did not", async () => {
-    write('INVARIANT Natural PROPERTY Rising Ends');
+    write('INVARIANT Natural PROPERTY Rising Stays');
     const { claim, proved } = await expectLockstep(binding, { root, ...options });
     expect(claim).toContain('Checked: invariant Natural, property Rising, in the compared states');
-    expect(claim).toMatch(/Not checked: .*property Ends, deadlock/);
+    expect(claim).toContain('property Stays, in all behaviours of the specification');
+    expect(claim).toMatch(/Not checked: .*deadlock/);
     expect(proved).toBe(!('walks' in options));
   });
 });
