@@ -91,7 +91,7 @@ export interface Observers {
   readonly onWarning?: (text: string) => void;
   /** Called when a property-based test has found a difference, before that is shrunk. */
   readonly onDifference?: ((action: string | undefined) => void) | undefined;
-  /** Called at the start of each search, except for the search of races. */
+  /** Called at the start of each search, except for those of races and long runs. */
   readonly record?: <S, A extends Tagged>() => Recorder<S, A>;
   /** The name of the model, if the paths of a stateful system are to be exported. */
   readonly exportAs?: string | undefined;
@@ -193,7 +193,6 @@ class ModelCheck {
           walks: over === 'system' ? walks : undefined,
         }),
       stopped: (why) => stoppedResult(why, this.last),
-      onWarning: this.onWarning,
       onProgress: (counts) =>
         this.onProgress({ ...this.last, ...(counts && { ...counts, seconds: seconds() }) }),
     });

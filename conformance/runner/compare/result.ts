@@ -17,6 +17,13 @@ export interface Sequence {
   readonly count: number;
 }
 
+/** The long runs that have followed the search of a stateful system, each on one system. */
+export interface LongRuns {
+  readonly count: number;
+  /** The calls of all runs. */
+  readonly calls: number;
+}
+
 /** How much the check of a stateful system has shown. */
 export interface LiveSummary {
   /** The variables that were compared with the code. */
@@ -33,6 +40,7 @@ export interface LiveSummary {
   readonly notTried?: readonly string[];
   /** The seed of the test sequences, if they replaced the search. */
   readonly seed?: number;
+  readonly longRuns?: LongRuns;
   /** What the test sequences with overlapping calls have covered. */
   readonly races?: {
     readonly states: number;

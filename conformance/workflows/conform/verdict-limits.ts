@@ -99,7 +99,8 @@ function liveFacts(models: readonly ModelReport[]): readonly Fact[] {
   );
 }
 
-type Races = NonNullable<NonNullable<ModelReport['result']['live']>['races']>;
+type Live = NonNullable<ModelReport['result']['live']>;
+type Races = NonNullable<Live['races']>;
 
 function racesText(all: readonly Races[]): string | undefined {
   const runs = sumOf(all, (races) => races.runs ?? 0);
@@ -114,6 +115,13 @@ function racesText(all: readonly Races[]): string | undefined {
   const pairs =
     of === 0 ? '' : `, with ${grouped(tried)} of ${counted(of, 'conflicting pair')} of calls`;
   return `${counted(runs, 'race')} in ${states}${pairs}`;
+}
+
+function longRunsText(all: readonly NonNullable<Live['longRuns']>[]): string | undefined {
+  const count = sumOf(all, (runs) => runs.count);
+  if (count === 0) return undefined;
+  const calls = sumOf(all, (runs) => runs.calls);
+  return `${counted(count, 'long run')}, each on one system, with ${counted(calls, 'call')} in all`;
 }
 
 /** The facts about one stateful binding, over all of its models. */
@@ -132,6 +140,7 @@ function bindingFacts(models: readonly ModelReport[]): readonly Fact[] {
 
   return [
     fact('Tested', racesText(summaries.flatMap(({ races }) => races ?? []))),
+    fact('Tested', longRunsText(summaries.flatMap(({ longRuns }) => longRuns ?? []))),
     fact('Variables', compared.join(', ')),
     bound('Never taken', ...untaken),
     fact('Deviations', deviated.join(', ')),

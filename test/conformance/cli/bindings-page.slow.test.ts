@@ -114,19 +114,19 @@ ${races.block('// a binding of a mutex, whose acquire() resolves to a function t
   });
 });
 
-test("the manual's lock with growing tickets is checked exhaustively with its key, and only tested with variants", async () => {
+test("the manual's lock with growing tickets is checked exhaustively with its key, and only tested without it", async () => {
   const tickets: readonly Edit[] = [
     ['lock.ts', 'class Lock {', '$& nextTicket = 0;'],
     ['lock.ts', 'includes(client)) return;', '$& this.nextTicket += 1;'],
   ];
-  const withOption = (name: string): Folder => {
-    const [, option] = new RegExp(`\`(${name}: .*?)\``).exec(live.text) ?? [];
-    return project(live, ...tickets, ['binding.ts', 'handlers:', `${option}, $&`]);
-  };
+  const [, key] = /`(key: .*?)`/.exec(live.text) ?? [];
+  const withKey = project(live, ...tickets, ['binding.ts', 'handlers:', `${key}, $&`]);
 
-  await expect(compare(project(live, ...tickets))).rejects.toThrow('nextTicket');
-  await expect(compare(withOption('key'))).resolves.toMatchObject({ states: 16, proved: true });
-  await expect(compare(withOption('variants'))).resolves.toMatchObject({ proved: false });
+  await expect(compare(project(live, ...tickets))).resolves.toMatchObject({
+    proved: false,
+    claim: expect.stringContaining('nextTicket'),
+  });
+  await expect(compare(withKey)).resolves.toMatchObject({ states: 16, proved: true });
 });
 
 test("the manual's example lock conforms to its specification when the binding maps one method call to two TLA+ steps", async () => {

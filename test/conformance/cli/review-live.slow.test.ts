@@ -108,7 +108,7 @@ describe('a class', () => {
     expect(out).toContain('\nUNCHANGED');
   });
 
-  test('if an edit adds an unbounded counter to the code, `review` reports an incomplete check because the state space seems infinite', async () => {
+  test('if an edit adds an unbounded counter to the code, `review` only tests the versions, and names the counter', async () => {
     // Async code would get test sequences, which need no finite number of states.
     const out = await reviewed(
       'binding.ts --mutant-seconds 0',
@@ -116,7 +116,7 @@ describe('a class', () => {
       ['counter.ts', 'await null;', 'this.calls = (this.calls ?? 0) + 1;'],
     );
     expect(out).toMatch(
-      /Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s,
+      /Only tested: Counter\/default: .*the field calls.*\nUNCHANGED .* not exhaustive/s,
     );
   });
 });

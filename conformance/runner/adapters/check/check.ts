@@ -3,6 +3,7 @@
  *
  * - A system that can be checked exhaustively gets a search of all its states (exhaustive.ts). So
  *   do other programs, nodes of a network, and systems with `copy`, whose calls never overlap.
+ *   Long runs on one system follow a pass (sequences/long-runs.ts).
  * - Code that is async or uses the clock can only be tested, and gets test sequences
  *   (sequences/stage.ts). Only running the code shows that. So a few random calls come first, and a
  *   search is given up if it shows that later.
@@ -19,18 +20,21 @@ import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
-import { type Edge, Unfinished } from '../model/graph.ts';
+import { differingField, type Edge, Unfinished } from '../model/graph.ts';
 import { type Description, LiveModel, NeedsSequences } from '../model/model.ts';
 import { RACES } from '../pending-work/deferred.ts';
+import { takeLongRuns } from '../sequences/long-runs.ts';
 import { SequenceStage, type StageOptions, type StageResult } from '../sequences/stage.ts';
 import { bindingNotes } from './binding-notes.ts';
 import { ExhaustiveSearch } from './exhaustive.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
+import { hasNewStep } from './new-steps.ts';
 import { reasonsOf, summarized, unlessShort, unusedHandlers, withNotes } from './summary.ts';
 import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from './uncalled.ts';
 
 /**
- * What a search goes over: the running system, or what the test sequences of a stage have recorded.
+ * What a search goes over: the running system, or what test sequences have recorded. Races and
+ * long runs are a second stage.
  */
 export type Searched = 'system' | 'first stage' | 'second stage';
 
@@ -40,7 +44,6 @@ export interface LiveCheck extends Omit<StageOptions, 'search' | 'onProgress'> {
   stopped(why: string): LockstepResult;
   /** Called regularly outside of the search. It may throw to interrupt the check. */
   onProgress(counts?: Parameters<StageOptions['onProgress']>[0]): void;
-  onWarning(text: string): void;
   /** The name of the model, if its paths are to be exported. */
   readonly exportAs: string | undefined;
 }
@@ -118,16 +121,15 @@ class Check {
 
   private *firstStage(description: Description): Coroutine<Checked> {
     const { program, options } = this;
-    const isWalk = options.walks !== undefined;
     const exhaustive = new ExhaustiveSearch(
       program,
       { ...this.binding, live: description },
       {
         root: options.root,
-        isWalk,
+        walks: options.walks,
+        seed: options.seed,
         // Walks and the user's limit end the check, even if the system has endless states.
-        detectsGrowth: !isWalk && options.maxStates === undefined,
-        onWarning: isWalk ? undefined : options.onWarning,
+        detectsGrowth: options.walks === undefined && options.maxStates === undefined,
         search: (started) => options.search(started, 'system'),
         onProgress: () => options.onProgress(),
       },
@@ -137,12 +139,14 @@ class Check {
       const { driver } = live.graph.options;
       try {
         requireDeviations(live);
-        if (description.allowsSequences && driver.sequenceDriver !== undefined)
+        if (description.allowsSequences && driver.sequenceDriver?.probe !== undefined)
           yield* driver.sequenceDriver.probe();
         if (live.needsSequences) return yield* this.runSequences(description, driver);
         const result = yield* exhaustive.attempt(live);
-        if (result !== undefined)
-          return yield* this.concluded(live, unlessShort(result, unusedHandlers(live)));
+        if (result === undefined) continue;
+        const hasRuns = result.verdict === 'identical' && description.network === undefined;
+        const failed = hasRuns ? yield* this.failedLongRun(live) : undefined;
+        return failed ?? (yield* this.concluded(live, unlessShort(result, unusedHandlers(live))));
       } catch (error) {
         if (!(error instanceof NeedsSequences)) return yield* this.stoppedBy(error, live);
         break;
@@ -151,6 +155,45 @@ class Check {
       }
     }
     return yield* this.runSequences(description, undefined);
+  }
+
+  /**
+   * Takes long runs after a search that has passed.
+   * @returns undefined if they pass too
+   * @throws Unfinished, NeedsSequences
+   */
+  private *failedLongRun(searched: LiveModel): Coroutine<Checked | undefined> {
+    const { program, options } = this;
+    const { description, graph } = searched;
+    const runs = new LiveModel(
+      program,
+      { ...description, driver: () => graph.options.driver },
+      { root: options.root, isRecorded: true },
+    );
+    const stage = new SequenceStage(
+      program,
+      { ...this.binding, live: description },
+      runs,
+      {
+        ...options,
+        route: (runner) => takeLongRuns(runner, options.walks),
+        search: (started) => options.search(started, 'second stage'),
+        onProgress: () => options.onProgress(),
+      },
+      undefined,
+    );
+    const difference = yield* stage.firstDifference();
+    // Only a long history may have shown that the code is async.
+    if (difference === undefined && searched.needsSequences) throw new NeedsSequences();
+    // The search has checked the properties only for its own steps.
+    const isNew = difference === undefined && hasNewStep(runs, searched);
+    const found = isNew ? yield* stage.searchRecorded() : difference;
+    if (found !== undefined && found.result.verdict !== 'identical')
+      return yield* this.concluded(found.live, found.result);
+
+    // Walks see only a part of the graph, so a new step says nothing about their key.
+    searched.longRuns = { size: stage.size, hasNewStep: isNew && options.walks === undefined };
+    return undefined;
   }
 
   /**
@@ -298,20 +341,10 @@ function requireDeviations({ description, steps }: LiveModel): void {
     );
 }
 
-function* reasonOf(
-  { graph }: LiveModel,
-  { message, advice, between }: Unfinished,
-): Coroutine<string> {
-  const { driver, nodes } = graph.options;
-  let field: string | undefined;
-  try {
-    if (between !== undefined && driver.difference !== undefined)
-      field = yield* driver.difference(nodes[between[0].node], between[0].path, between[1].path);
-  } catch {
-    // A system that is not deterministic may fail on this replay too. The message is useful without
-    // the field.
-  }
-  const { pending = '' } = driver;
+function* reasonOf({ graph }: LiveModel, error: Unfinished): Coroutine<string> {
+  const { message, advice } = error;
+  const field = yield* differingField(graph, error);
+  const { pending = '' } = graph.options.driver;
   const note = advice.includes(pending) ? '' : `. Also, ${pending}`;
   return `${message}${field === undefined ? '' : `. They differ in ${field}`}. ${advice}${note}`;
 }

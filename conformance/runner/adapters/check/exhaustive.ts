@@ -16,24 +16,23 @@
  *
  * Tests: test/conformance/runner/adapters/objects.test.ts and hidden-state.slow.test.ts.
  */
-import type { Program } from '../../../checker/index.ts';
-import type { Binding } from '../../compare/binding.ts';
+import { type Program, Random } from '../../../checker/index.ts';
+import type { Binding, BoundModel } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Divergence } from '../../compare/findings.ts';
 import type { LockstepResult } from '../../compare/result.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
-import { audit } from '../confirm/audit.ts';
+import { audit, auditLongRuns } from '../confirm/audit.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import { sampleRoutes } from '../keys/outside.ts';
-import { type Edge, type Route, UnusableKey } from '../model/graph.ts';
-import { VARIANTS } from '../model/merge.ts';
+import type { Edge, Route } from '../model/graph.ts';
 import { LiveModel, type ModelOptions, NeedsSequences } from '../model/model.ts';
 import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 
-export interface ExhaustiveOptions
-  extends Pick<ModelOptions, 'root' | 'detectsGrowth' | 'onWarning'> {
-  /** True for random walks, which see only a part of the graph. */
-  readonly isWalk: boolean;
+export interface ExhaustiveOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth'> {
+  /** Set for random walks, which see only a part of the graph. */
+  readonly walks: BoundModel['walks'];
+  readonly seed: number;
   search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
   /** Called between parts of the work that follows the search. It may throw to interrupt it. */
   onProgress(): void;
@@ -50,7 +49,7 @@ const MAX_AUDITS = 3;
 export class ExhaustiveSearch {
   private readonly program: Program;
   private readonly options: ExhaustiveOptions;
-  private binding: LiveBinding;
+  private readonly binding: LiveBinding;
   /** The paths on which earlier attempts had merged states that differ. */
   private apart: readonly Route[] = [];
   private audits = 0;
@@ -65,8 +64,8 @@ export class ExhaustiveSearch {
   /** The model for the next attempt. */
   newModel(): LiveModel {
     const { program, binding, apart, isSplit } = this;
-    const { root, detectsGrowth = false, isWalk, onWarning } = this.options;
-    const options = { root, detectsGrowth, onWarning, apart, isSplit, keepsAllKeys: isWalk };
+    const { root, detectsGrowth = false, walks } = this.options;
+    const options = { root, detectsGrowth, apart, isSplit, keepsAllKeys: walks !== undefined };
     return new LiveModel(program, binding.live, { ...options, yieldsToSequences: true });
   }
 
@@ -75,19 +74,10 @@ export class ExhaustiveSearch {
    * @throws Unfinished, NeedsSequences
    */
   *attempt(live: LiveModel): Coroutine<LockstepResult | undefined> {
-    try {
-      const result = yield* this.search(live);
-      const surprise = yield* this.surpriseIn(live, result);
-      if (surprise === undefined) return result;
-      this.apart = [...this.apart, surprise];
-    } catch (error) {
-      const { binding } = this;
-      // If the key could not have made the search exhaustive anyway, a limit on the variants does
-      // not weaken the verdict.
-      const mayLimit = !this.hasNetwork && live.graph.options.driver.isKeyPartial;
-      if (!(error instanceof UnusableKey && mayLimit)) throw error;
-      this.binding = { ...binding, live: { ...binding.live, variants: VARIANTS } };
-    }
+    const result = yield* this.search(live);
+    const surprise = yield* this.surpriseIn(live, result);
+    if (surprise === undefined) return result;
+    this.apart = [...this.apart, surprise];
     return undefined;
   }
 
@@ -113,7 +103,7 @@ export class ExhaustiveSearch {
    */
   private failWaitingCall({ graph, actionText }: LiveModel): boolean {
     // Walks may have missed the action that ends a wait.
-    const waiting = this.options.isWalk ? undefined : firstWaiting(graph);
+    const waiting = this.options.walks === undefined ? firstWaiting(graph) : undefined;
     if (waiting === undefined) return false;
     waiting.edge.failure = {
       error: `${actionText(waiting.call)} does not return, and no later action ends its wait. ${MAY_WAIT}`,
@@ -137,7 +127,7 @@ export class ExhaustiveSearch {
   private *testKey(live: LiveModel): Coroutine<Route | undefined> {
     const { graph } = live;
     const { driver } = graph.options;
-    const { onProgress } = this.options;
+    const { walks, seed, onProgress } = this.options;
     const isSampled = live.variants !== undefined;
     const earlier = this.audits++;
     if (driver.watchOutside !== undefined) yield* driver.watchOutside(sampleRoutes(graph));
@@ -147,7 +137,10 @@ export class ExhaustiveSearch {
       !this.hasNetwork && (isSampled || driver.isKeyPartial) && earlier < MAX_AUDITS;
     const surprise =
       (withKeys ? yield* audit(graph, false, onProgress) : undefined) ??
-      (withoutKeys ? yield* audit(graph, true, onProgress) : undefined);
+      (withoutKeys ? yield* audit(graph, true, onProgress) : undefined) ??
+      (withKeys && this.hasNetwork
+        ? yield* auditLongRuns(graph, walks, { random: Random.forRun(seed, 0), onProgress })
+        : undefined);
     // Only a longer history may have shown that the code is async.
     if (live.needsSequences) throw new NeedsSequences();
     return surprise;

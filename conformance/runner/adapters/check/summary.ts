@@ -26,25 +26,34 @@ export function reasonsOf(live: LiveModel): readonly string[] {
 }
 
 function reasonsOfSearch(live: LiveModel): readonly (string | undefined)[] {
-  const { graph, variants, variables } = live;
-  const { driver, apart } = graph.options;
-  const sampled = `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`;
+  const { graph, variables } = live;
   return [
-    isSampled(live) ? sampled : apart.length > 0 ? KEY_IS_WRONG : undefined,
-    variables.hasKeys ? driver.unproved : NO_KEY,
+    isSampled(live) ? whySampled(live) : isKeyWrong(live) ? KEY_IS_WRONG : undefined,
+    variables.hasKeys ? graph.options.driver.unproved : NO_KEY,
   ];
 }
 
-function isSampled({ description, merger }: LiveModel): boolean {
-  return description.variants !== undefined || merger.dropped.size > 0;
+function isSampled({ description, merger, endless }: LiveModel): boolean {
+  return (description.variants ?? endless) !== undefined || merger.dropped.size > 0;
+}
+
+function whySampled({ variants, endless }: LiveModel): string {
+  if (endless === undefined)
+    return `a search keeps at most ${variants} of the code's \`variants\` for each state of the specification`;
+  const cause = endless.field === undefined ? '' : ` (they differ in ${endless.field})`;
+  return `the code's states do not end${cause}, so the search kept ${variants} for each state of the specification`;
+}
+
+function isKeyWrong({ graph, longRuns }: LiveModel): boolean {
+  return graph.options.apart.length > 0 || longRuns?.hasNewStep === true;
 }
 
 /** A search that has merged different states once has probably done so elsewhere too. */
 function gapsOf(live: LiveModel): readonly Unchecked[] {
   const gaps = live.unchecked();
-  const isKeyWrong = !live.isRecorded && !isSampled(live) && live.graph.options.apart.length > 0;
+  const hasMerged = !live.isRecorded && !isSampled(live) && isKeyWrong(live);
   // The name of a variable says more.
-  return isKeyWrong && gaps.every(({ of }) => of !== 'hidden')
+  return hasMerged && gaps.every(({ of }) => of !== 'hidden')
     ? [...gaps, keyGap('two states with the same key behaved differently')]
     : gaps;
 }
@@ -140,6 +149,7 @@ export function summarized(live: LiveModel, result: LockstepResult): LockstepRes
     ...variables.summary(),
     ...(unproved === undefined ? {} : { unproved }),
     ...(isPathLonger ? { isPathLonger } : {}),
+    ...(live.longRuns && { longRuns: live.longRuns.size }),
     ...(pending === undefined ? {} : { pending }),
     ...(notes.length === 0 ? {} : { notes }),
     ...(notTried.length === 0 ? {} : { notTried }),

@@ -4,6 +4,7 @@
  * the search has recorded.
  */
 import { Random } from '../../../checker/index.ts';
+import type { BoundModel } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import {
   isFailure,
@@ -13,6 +14,7 @@ import {
   type Observation,
   type Reply,
 } from '../contract/contract.ts';
+import { KeptSystem } from '../contract/kept-system.ts';
 import {
   type Edge,
   edgesFrom,
@@ -31,6 +33,8 @@ const PATHS = { withoutKey: 3000, withKey: 300 } as const;
  */
 const LENGTHS: readonly number[] = [1, 2, 4, 8, 32];
 const BATCH = 50;
+/** The long runs of a network. Each is a path of one node. */
+const LONG_RUNS = { count: 6, depth: 200 } as const;
 
 /**
  * Returns a short path on which the system does not behave as recorded, if it finds one.
@@ -53,15 +57,66 @@ export function* audit(
     const paths = Array.from({ length: BATCH }, () => randomPath(random, others));
     const found = yield* firstSurprise(graph, paths, isKeyless);
     onProgress();
-    if (found !== undefined) {
-      const path = yield* shrink(graph, found, isKeyless);
-      return { node: path[0]?.from.node ?? 0, path: path.map((edge) => edge.action) };
-    }
+    if (found !== undefined) return routeOf(yield* shrink(graph, found, isKeyless));
+  }
+  return undefined;
+}
+
+/**
+ * Like `audit`, with long paths. It serves the nodes of a network, which test sequences cannot run.
+ * @param walks the user's random walks, of which each node takes as many
+ */
+export function* auditLongRuns(
+  graph: Graph,
+  walks: BoundModel['walks'],
+  { random, onProgress }: { readonly random: Random; onProgress(): void },
+): Coroutine<Route | undefined> {
+  const { count, depth } = walks ?? LONG_RUNS;
+  const runs =
+    walks === undefined ? Math.max(count, graph.roots.length) : count * graph.roots.length;
+  for (let run = 0; run < runs; run++) {
+    const path = longPath(random, graph.roots[run % graph.roots.length], depth);
+    const found = yield* untilSurprise(graph, path);
+    onProgress();
+    // Unlike a search, a long run calls `read` after every step, which may change the key.
+    if (found !== undefined && (yield* firstSurprise(graph, [found], false)) !== undefined)
+      return routeOf(yield* shrink(graph, found, false));
   }
   return undefined;
 }
 
 type Path = readonly Edge[];
+
+function routeOf(path: Path): Route {
+  return { node: path[0]?.from.node ?? 0, path: path.map((edge) => edge.action) };
+}
+
+/** A random path that stays among the states whose actions have been run. */
+function longPath(random: Random, start: NodeState | undefined, length: number): Path {
+  const path: Edge[] = [];
+  for (let at = start; at !== undefined && path.length < length; ) {
+    const edge = random.pick(edgesFrom(at).filter(({ to }) => to && merged(to).own !== undefined));
+    if (edge !== undefined) path.push(edge);
+    at = edge?.to && merged(edge.to);
+  }
+  return path;
+}
+
+/** Takes a path on one system. @returns the part that ends with a surprise, if there is one */
+function* untilSurprise(graph: Graph, path: Path): Coroutine<Path | undefined> {
+  const { driver, nodes } = graph.options;
+  const system = new KeptSystem(driver, nodes[path[0]?.from.node ?? 0]);
+  let seen = yield* system.open();
+  try {
+    for (const [i, edge] of path.entries()) {
+      if (!isFailure(seen)) seen = yield* system.take(edge.action);
+      if (!hasRecordedResult(graph, seen, edge, false)) return path.slice(0, i + 1);
+    }
+    return undefined;
+  } finally {
+    yield* system.release(isFailure(seen));
+  }
+}
 
 function randomPath(random: Random, starts: readonly Edge[]): Path {
   let edge = random.pick(starts);
@@ -106,14 +161,22 @@ function isAsRecorded(
   isKeyless: boolean,
 ): boolean {
   if (edge?.to === undefined) return true;
-  if (
-    tried === undefined ||
-    isFailure(tried.seen) ||
-    !graph.matches(state, edge.from, isKeyless) ||
-    !graph.matches(tried.seen, edge.to, isKeyless)
-  )
-    return false;
-  return reportsSame(graph, tried.seen, edge) && listsSameActions(tried.seen, merged(edge.to));
+  return (
+    tried !== undefined &&
+    graph.matches(state, edge.from, isKeyless) &&
+    hasRecordedResult(graph, tried.seen, edge, isKeyless)
+  );
+}
+
+function hasRecordedResult(
+  graph: Graph,
+  seen: Reply['state'],
+  edge: Edge,
+  isKeyless: boolean,
+): boolean {
+  if (edge.to === undefined) return true;
+  if (isFailure(seen) || !graph.matches(seen, edge.to, isKeyless)) return false;
+  return reportsSame(graph, seen, edge) && listsSameActions(seen, merged(edge.to));
 }
 
 /** True if an action sent the recorded messages, and reported the recorded steps. */

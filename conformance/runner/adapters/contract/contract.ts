@@ -146,10 +146,12 @@ export interface SequenceDriver {
   readonly needsSequences: boolean;
   /** The types of the actions that advance the time. */
   readonly ticks: ReadonlySet<string>;
+  /** True if it cannot keep a system after all, so that each call repeats the earlier ones. */
+  readonly repeatsCalls?: boolean;
   /** Makes those random calls. */
-  probe(): Coroutine<void>;
+  probe?(): Coroutine<void>;
   /** Repeats the first of them, and finds one that returned then, but now fails or waits. */
-  firstNewFailure(): Coroutine<Action | undefined>;
+  firstNewFailure?(): Coroutine<Action | undefined>;
   /**
    * Replaces the kept system with a new one.
    * @param isPatient true to wait longer for real I/O
@@ -189,7 +191,7 @@ export interface Driver {
   readonly note?: string | undefined;
   /** True if the kept system has a timer that no call awaits, and no action fires. */
   readonly hasIdleTimer?: boolean;
-  /** Set if the system runs in this process. */
+  /** Set unless the driver only serves a replay. */
   readonly sequenceDriver?: SequenceDriver;
   /**
    * The kinds of behaviour that were left out.

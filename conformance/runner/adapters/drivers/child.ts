@@ -21,10 +21,12 @@ import {
   type Reply,
   type Request,
   type Sent,
+  type SequenceDriver,
   type Setting,
   type Tried,
   VERSION,
 } from '../contract/contract.ts';
+import { ChildSequences } from './child-sequences.ts';
 
 /**
  * The time limit for the first reply, in seconds. It is long, because the command may have to
@@ -52,15 +54,16 @@ interface KeepRequest {
 }
 
 export class ChildDriver implements Driver {
+  readonly sequenceDriver: SequenceDriver = new ChildSequences(this);
   pending: string | undefined;
   unawaited: readonly Unchecked[] = [];
   private readonly command: readonly string[];
   private readonly setting: Setting;
   private child: Child | undefined;
   private isClosed = false;
-  /** True if the adapter has announced that it can keep a system for the replay of a trace. */
+  /** True if the adapter has announced that it can keep a system between requests. */
   private keeps = false;
-  /** True if it can also keep the nodes of a network for that. */
+  /** True if it can also keep the nodes of a network. */
   private keepsNodes = false;
   private packed: Json | undefined;
   /**

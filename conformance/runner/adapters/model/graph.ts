@@ -97,9 +97,6 @@ export class Unfinished extends TlaError {
 /** The keys grow without bound, or differ between replays. */
 export class UnusableKey extends Unfinished {}
 
-/** What to do if a replay reaches another key or other variables, or if the keys never end. */
-export type Advice = Readonly<Record<'otherKey' | 'otherResult' | 'endlessKeys', string>>;
-
 export interface GraphOptions {
   readonly driver: Driver;
   actionText(action: Action): string;
@@ -120,7 +117,8 @@ export interface GraphOptions {
   readonly isSplit: boolean;
   /** False if a replay may reach another key. */
   keysRepeat(): boolean;
-  readonly advice: Advice;
+  /** What to do if a replay reaches other variables. */
+  readonly advice: string;
 }
 
 const NO_MESSAGES: readonly Message[] = [];
@@ -236,17 +234,16 @@ export class Graph {
     const [before, now] = [local.seen.variables, isFailure(seen) ? {} : seen.variables].map((x) =>
       truncate(JSON.stringify(x), 200),
     );
-    const { otherKey, otherResult } = this.options.advice;
     if (this.matches(seen, local, true))
       throw new UnusableKey(
         `the system is not deterministic: ${path} gave two different keys`,
-        otherKey,
+        'Leave the field out of the `key`',
         [route, route],
       );
     const what = isFailure(seen)
       ? `failed the second time (${seen.error})`
       : `gave ${before} the first time and ${now} the second time`;
-    throw new Unfinished(`the system is not deterministic: ${path} ${what}`, otherResult, [
+    throw new Unfinished(`the system is not deterministic: ${path} ${what}`, this.options.advice, [
       route,
       route,
     ]);
@@ -378,6 +375,22 @@ export function edgesTo(local: NodeState): readonly Edge[] {
   const edges: Edge[] = [];
   for (let edge = local.via; edge !== undefined; edge = edge.from.via) edges.push(edge);
   return edges.reverse();
+}
+
+/** Names a field in which the systems differ after two paths, if the driver can find one. */
+export function* differingField(
+  { options: { driver, nodes } }: Graph,
+  { between }: Unfinished,
+): Coroutine<string | undefined> {
+  if (between === undefined || driver.difference === undefined) return undefined;
+  const [a, b] = between;
+  try {
+    return yield* driver.difference(nodes[a.node], a.path, b.path);
+  } catch {
+    // A system that is not deterministic may fail on this replay too. A message is useful without
+    // the field.
+    return undefined;
+  }
 }
 
 export function routeTo(local: NodeState): Route {

@@ -4,16 +4,8 @@
  */
 
 import { getOrCompute } from '../../../support/index.ts';
-import {
-  type Advice,
-  type Edge,
-  edgesTo,
-  merged,
-  type NodeState,
-  routeTo,
-  Unfinished,
-  UnusableKey,
-} from './graph.ts';
+import { edgesTo, merged, type NodeState, Unfinished } from './graph.ts';
+import type { Cycle } from './growth.ts';
 import type { State } from './steps.ts';
 import type { Variables } from './variables.ts';
 
@@ -24,35 +16,41 @@ import type { Variables } from './variables.ts';
 const MAX_KEYS_ON_PATH = 64;
 const MAX_KEYS = 5000;
 /**
- * In a large model, those limits are many minutes away. So a search of this many states warns once
- * the same variables have this many keys, and a cycle of actions leads from one key to another. It
- * goes on, because the keys may be finite, as with the position in a ring buffer.
+ * Those limits may be many minutes away. So a cycle is tested once the same variables have this
+ * many keys, and again whenever that number has doubled.
  */
-const WARNING = { states: 5000, keys: 8 };
+const FIRST_TEST = 8;
 /** Replays make longer paths slow, and an unbounded specification is their usual cause. */
 export const MAX_DEPTH = 1000;
 
-/** The default for a binding's `variants`, where it needs one. */
+/** The limit on variants if the keys do not end, and the binding sets no limit. */
 export const VARIANTS = 8;
 
 interface MergeOptions {
   readonly detectsGrowth: boolean;
   readonly isSplit: boolean;
   variants(): number | undefined;
-  readonly advice: Advice;
-  readonly onWarning: ((text: string) => void) | undefined;
+}
+
+/** A sign that the keys grow without bound. */
+export interface Growth extends Cycle {
+  /** False if the cycle has yet to be tested. */
+  readonly isBeyondLimits: boolean;
 }
 
 export class Merger {
   /** The states that the limit on variants has merged with a state of another key. */
   readonly dropped: Set<NodeState> = new Set();
+  /** The latest sign of growth. The model resets it once it has dealt with it. */
+  growth: Growth | undefined;
   private readonly busy: Map<string, NodeState> = new Map();
   private readonly variables: Variables;
   private readonly options: MergeOptions;
   /** The states with the same node and values, by their keys. */
   private readonly groups: Map<string, Map<string, NodeState>> = new Map();
-  private kept = 0;
-  private hasWarned = false;
+  /** The whole state of the specification in which each of them first occurred. */
+  private readonly firstStates: Map<NodeState, State> = new Map();
+  private nextTest = FIRST_TEST;
 
   constructor(variables: Variables, options: MergeOptions) {
     this.variables = variables;
@@ -65,7 +63,7 @@ export class Merger {
    * @throws Unfinished
    */
   merge(local: NodeState, states: readonly State[]): NodeState {
-    const { detectsGrowth, isSplit, advice } = this.options;
+    const { detectsGrowth, isSplit } = this.options;
     const variants = this.options.variants();
     const [state = []] = states;
     if (detectsGrowth && local.depth > MAX_DEPTH) throw tooDeep();
@@ -79,7 +77,8 @@ export class Merger {
     }
     if (local.values !== undefined || local.seen.isBusy === true) return merged(local);
     local.values = this.variables.partOf(state, local.node);
-    const identity = `${local.node} ${(isSplit ? states : local.values).join(' ')}`;
+    const isWhole = isSplit || variants !== undefined;
+    const identity = `${local.node} ${(isWhole ? states : local.values).join(' ')}`;
     const group = getOrCompute(this.groups, identity, () => new Map());
     const key = `${local.apart} ${local.seen.key ?? ''}`;
     local.same = group.get(key);
@@ -89,21 +88,24 @@ export class Merger {
     }
     if (local.same !== undefined) return local.same;
     group.set(key, local);
-    if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH)
-      requireBound(local, group, advice);
-    this.kept += 1;
-    if (variants === undefined && group.size >= WARNING.keys) this.warnOfGrowth(local);
+    if (detectsGrowth && variants === undefined) this.watchGrowth(local, state, group);
     return local;
   }
 
-  private warnOfGrowth(local: NodeState): void {
-    const { onWarning } = this.options;
-    if (onWarning === undefined || this.hasWarned || this.kept < WARNING.states) return;
-    if (repeatsBefore(local).length === 0) return;
-    this.hasWarned = true;
-    onWarning(
-      'the search may never end, because the variables repeat and the state of the code does not. If a field only counts or records, give the binding a `key` that leaves it out',
-    );
+  private watchGrowth(local: NodeState, state: State, group: ReadonlyMap<string, NodeState>): void {
+    this.firstStates.set(local, state);
+    if (group.size < FIRST_TEST || this.growth?.isBeyondLimits) return;
+    const earlier = repeatsBefore(local);
+    if (earlier.length >= MAX_KEYS_ON_PATH || group.size >= MAX_KEYS) {
+      const [first = local] = group.values();
+      this.growth = { from: earlier.at(-1) ?? first, to: local, isBeyondLimits: true };
+    } else if (group.size >= this.nextTest && !this.variables.hasNetwork) {
+      // A constraint may bound a variable that `read` leaves out, so that must repeat too.
+      const from = earlier.find((one) => this.firstStates.get(one)?.join() === state.join());
+      if (from === undefined) return;
+      this.growth = { from, to: local, isBeyondLimits: false };
+      this.nextTest *= 2;
+    }
   }
 }
 
@@ -114,24 +116,9 @@ export function tooDeep(): Unfinished {
   );
 }
 
-/** The edges on the path to a state that leave a state with the same variables. */
-function repeatsBefore(local: NodeState): readonly Edge[] {
-  return edgesTo(local).filter(({ from }) =>
-    from.values?.every((value, i) => value === local.values?.[i]),
-  );
-}
-
-function requireBound(
-  local: NodeState,
-  group: ReadonlyMap<string, NodeState>,
-  advice: Advice,
-): void {
-  const earlier = repeatsBefore(local);
-  if (earlier.length < MAX_KEYS_ON_PATH && group.size < MAX_KEYS) return;
-  const [first = local] = group.values();
-  throw new UnusableKey(
-    `the code seems to have infinitely many states: ${group.size} different keys have the same variables`,
-    advice.endlessKeys,
-    [routeTo(earlier.at(-1)?.from ?? first), routeTo(local)],
-  );
+/** The states on the path to a state that have the same variables. */
+function repeatsBefore(local: NodeState): readonly NodeState[] {
+  return edgesTo(local)
+    .map(({ from }) => from)
+    .filter(({ values }) => values?.every((value, i) => value === local.values?.[i]));
 }

@@ -33,6 +33,7 @@ import type {
 } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
+import type { LongRuns } from '../../compare/result.ts';
 import { Skippable } from '../../compare/skippable.ts';
 import { toJson } from '../../compare/to-json.ts';
 import type { Unchecked } from '../../notes/notes.ts';
@@ -52,15 +53,18 @@ import type { Returns } from '../contract/returns.ts';
 import type { ActionText } from '../values/action-text.ts';
 import { Values } from '../values/values.ts';
 import {
-  type Advice,
+  differingField,
   type Edge,
   Graph,
   type Message,
   merged,
   type NodeState,
   type Route,
+  routeTo,
+  UnusableKey,
   type Wanted,
 } from './graph.ts';
+import { isEndless } from './growth.ts';
 import { Merger, VARIANTS } from './merge.ts';
 import { callerLabels, type HandlerNames, handlerLabels, isOverEmptySet } from './names.ts';
 import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
@@ -126,9 +130,8 @@ export interface Description {
 
 export interface ModelOptions {
   readonly root: string;
-  /** Stops the check if the system seems to have infinitely many states. */
+  /** Notices if the system seems to have infinitely many states. */
   readonly detectsGrowth?: boolean;
-  readonly onWarning?: ((text: string) => void) | undefined;
   readonly apart?: readonly Route[];
   /**
    * Also tells states apart by the variables that `read` leaves out, which often stand for what the
@@ -228,6 +231,10 @@ export class LiveModel implements Running<number, Edge> {
   /** The actions and parameters that were allowed to match anything. */
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
+  /** Set once the keys have turned out not to end. It has a field in which they differ, if known. */
+  endless: { readonly field: string | undefined } | undefined;
+  /** Set once long runs have followed the search of this model. */
+  longRuns: { readonly size: LongRuns; readonly hasNewStep: boolean } | undefined;
   private readonly hasResult: ResultTest | undefined;
   private readonly yieldsToSequences: boolean;
   private readonly ofNode: readonly (readonly Action[])[];
@@ -277,13 +284,10 @@ export class LiveModel implements Running<number, Edge> {
       this.labels,
     );
     this.actionText = actionTextIn(model, this.steps);
-    const advice = adviceFor(description);
     this.merger = new Merger(this.variables, {
       detectsGrowth,
       isSplit,
       variants: () => (options.keepsAllKeys || isRecorded ? undefined : this.variants),
-      advice,
-      onWarning: options.onWarning,
     });
     this.constants = this.values.constants();
     const offered = this.steps.all.filter(
@@ -313,7 +317,9 @@ export class LiveModel implements Running<number, Edge> {
       apart,
       isSplit,
       keysRepeat: () => this.variants === undefined,
-      advice,
+      advice: handlers
+        ? 'Make all state anew in `create`, and pass real I/O through `world.wrap`'
+        : 'Let the adapter supply time and random numbers, and make all state anew in `create`',
     });
     if (description.relation === 'identical')
       for (const name of this.steps.names) this.register(name);
@@ -335,15 +341,13 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /**
-   * The most keys to explore for each state of the specification. JavaScript code gets a limit
-   * once no exhaustive search is possible.
+   * The most keys to explore for each state of the specification. Code gets a limit once no
+   * exhaustive search is possible.
    */
   get variants(): number | undefined {
     const { variants, network } = this.description;
-    return (
-      variants ??
-      (this.graph.options.driver.isUnprovable && network === undefined ? VARIANTS : undefined)
-    );
+    const isUnprovable = this.endless !== undefined || this.graph.options.driver.isUnprovable;
+    return variants ?? (isUnprovable && network === undefined ? VARIANTS : undefined);
   }
 
   /**
@@ -401,7 +405,33 @@ export class LiveModel implements Running<number, Edge> {
     return found;
   }
 
+  /** Runs the actions of the first state, and perhaps those of the others. @throws Unfinished */
   *prepare(states: readonly number[]): Coroutine<void> {
+    try {
+      yield* this.expand(states);
+    } catch (error) {
+      // The nodes of a network rely on their keys alone.
+      if (!(error instanceof UnusableKey) || this.variables.hasNetwork) throw error;
+      this.endless = { field: yield* differingField(this.graph, error) };
+      yield* this.expand(states);
+    }
+  }
+
+  /** @throws UnusableKey */
+  private *requireBoundedKeys(): Coroutine<void> {
+    const { graph, merger } = this;
+    const { growth } = merger;
+    merger.growth = undefined;
+    if (growth === undefined || this.variants !== undefined) return;
+    if (growth.isBeyondLimits || (yield* isEndless(graph, growth)))
+      throw new UnusableKey(
+        'the code seems to have infinitely many states, because the same variables occur with ever more keys',
+        'Give the binding a `key` that leaves out what cannot affect behaviour, or set --max-states if the number is finite',
+        [routeTo(growth.from), routeTo(growth.to)],
+      );
+  }
+
+  private *expand(states: readonly number[]): Coroutine<void> {
     const { graph, ahead } = this;
     yield* graph.start();
     this.ahead = undefined;
@@ -409,6 +439,7 @@ export class LiveModel implements Running<number, Edge> {
     const [first] = states;
     if (first === undefined) return;
     if (this.needsSequences) throw new NeedsSequences();
+    yield* this.requireBoundedKeys();
     // For a single system in this process, a batch would only run many states beyond a difference.
     const batch = (this.description.command ?? this.description.network) === undefined ? 1 : BATCH;
     if (!this.isPrepared(first)) yield* graph.expand(this.missing(states.slice(0, batch)));
@@ -918,21 +949,6 @@ export function labelsFor(
 ): readonly ActionLabel[] {
   if (handlers !== undefined) return handlerLabels(program, handlers);
   return namesCallers ? callerLabels(program) : program.instances;
-}
-
-/** Names only the options that suit the binding. */
-function adviceFor({ concurrency, network, handlers }: Description): Advice {
-  const orVariants =
-    (concurrency ?? network) === undefined
-      ? ', or set `variants: 8` to test only some of the keys'
-      : '';
-  return {
-    otherKey: `Leave the field out of the \`key\`${orVariants}`,
-    otherResult: handlers
-      ? 'Make all state anew in `create`, and pass real I/O through `world.wrap`'
-      : 'Let the adapter supply time and random numbers, and make all state anew in `create`',
-    endlessKeys: `Give the binding a \`key\` that leaves out what cannot affect behaviour${orVariants}, or set --max-states if the number is finite`,
-  };
 }
 
 /** The actions that first led to a state. */

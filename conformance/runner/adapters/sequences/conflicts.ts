@@ -20,7 +20,9 @@ interface Effect {
 
 interface Known {
   readonly state: State;
+  readonly isWithin: boolean;
   readonly effects: Map<string, Effect>;
+  isFinal?: boolean;
 }
 
 const WHOLE = -1;
@@ -44,6 +46,21 @@ export class Conflicts {
   /** True if the call changes a variable, or if the specification does not say what it does. */
   hasEffect(vertex: Vertex, call: Action): boolean {
     return !this.isDefined(call) || this.effect(this.at(vertex), call).changes.length > 0;
+  }
+
+  /** True if the call leads beyond the model's constraints. */
+  isExit(vertex: Vertex, call: Action): boolean {
+    return this.isDefined(call) && !this.effect(this.at(vertex), call).to.isWithin;
+  }
+
+  /** True if the call leads to a state that no step of the specification changes. */
+  isFinal(vertex: Vertex, call: Action): boolean {
+    if (!this.isDefined(call)) return false;
+    const { to } = this.effect(this.at(vertex), call);
+    to.isFinal ??= this.live.steps.all.every(
+      ({ action }) => this.effect(to, action).changes.length === 0,
+    );
+    return to.isFinal;
   }
 
   between(vertex: Vertex, a: Action, b: Action): boolean {
@@ -106,14 +123,18 @@ export class Conflicts {
   }
 
   private known(state: State): Known {
-    return getOrCompute(this.states, state.join(), () => ({ state, effects: new Map() }));
+    return getOrCompute(this.states, state.join(), () => ({
+      state,
+      isWithin: this.live.steps.isWithin(state),
+      effects: new Map(),
+    }));
   }
 
   private effect(from: Known, call: Action): Effect {
     return getOrCompute(from.effects, keyOf(call), () => {
       const { steps } = this.live;
       // The specification may fail beyond its constraints, where no sequence goes on.
-      const runs = steps.isWithin(from.state) ? steps.after(from.state, call) : [];
+      const runs = from.isWithin ? steps.after(from.state, call) : [];
       const effects = runs.map(({ state }) => ({
         to: this.known(state),
         changes: this.changes(from.state, state),

@@ -71,7 +71,7 @@ export function* testSingleCalls(runner: SequenceRunner): Coroutine<void> {
     runner,
     Math.min(AFTER_REFUSALS, oracle.transitions + end - spent.segments),
   );
-  yield* runner.runRandom(LONG_SEQUENCE, 0);
+  yield* runner.runLong(LONG_SEQUENCE, []);
   // Hidden state may have led to new vertices.
   yield* runner.cover(round);
   for (const vertex of oracle.graph.vertices.values())

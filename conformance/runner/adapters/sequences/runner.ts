@@ -37,6 +37,14 @@ export interface RunnerOptions extends Pick<SequenceContext, 'sequenceDriver' | 
   onProgress(): void;
 }
 
+/** The calls that a random sequence avoids while it has others. */
+interface Bias {
+  /** The types of the actions to take seldom. */
+  readonly rare?: readonly string[] | undefined;
+  /** True to avoid the steps that leave the constraints, or lead to a final state. */
+  readonly mustGoOn?: boolean;
+}
+
 /** Ends the sequences of a stage. Without a history, they have reached the limit on states. */
 export class Halt extends Error {
   readonly history: History | undefined;
@@ -168,7 +176,26 @@ export class SequenceRunner implements SequenceContext {
    * @throws Halt
    */
   *runRandom(length: number, raceShare: number, rare?: readonly string[]): Coroutine<void> {
-    yield* this.checked((sequence) => this.randomSegments(sequence, length, raceShare, rare));
+    yield* this.checked((sequence) => this.randomSegments(sequence, length, raceShare, { rare }));
+  }
+
+  /**
+   * Makes this many single calls on one system. Until its last calls, the run avoids the steps
+   * after which nothing more could happen.
+   * @throws Halt
+   */
+  *runLong(length: number, rare: readonly string[]): Coroutine<void> {
+    yield* this.checked((sequence) => this.longRun(sequence, length, rare));
+  }
+
+  private *longRun(
+    sequence: TestSequence,
+    length: number,
+    rare: readonly string[],
+  ): Coroutine<void> {
+    const last = Math.min(length, LAST_CALLS);
+    yield* this.randomSegments(sequence, length - last, 0, { rare, mustGoOn: true });
+    yield* this.randomSegments(sequence, last, 0);
   }
 
   private hasSpent({ steps }: Spent): boolean {
@@ -285,17 +312,17 @@ export class SequenceRunner implements SequenceContext {
     sequence: TestSequence,
     length: number,
     raceShare: number,
-    rare: readonly string[] = this.options.rare,
+    bias: Bias = {},
   ): Coroutine<void> {
     const { random } = this.options;
     // Sequences differ in how often they make calls that should do nothing.
     const refusals = random.pick([1, 3, 6]) ?? 1;
     for (let left = length; left > 0 && sequence.end === undefined; left--) {
-      const first = this.randomCall(sequence, random.below(10) < refusals, rare);
+      const first = this.randomCall(sequence, random.below(10) < refusals, bias);
       if (first === undefined) return;
       const isRace = random.below(100) < 100 * raceShare && this.options.asyncTypes.has(first.type);
       const second = isRace
-        ? this.randomCall(sequence, random.below(10) < refusals, rare)
+        ? this.randomCall(sequence, random.below(10) < refusals, bias)
         : undefined;
       yield* sequence.take(this.randomSchedule(first, second));
     }
@@ -318,18 +345,20 @@ export class SequenceRunner implements SequenceContext {
   private randomCall(
     { vertex, offers }: TestSequence,
     mayBeRefused: boolean,
-    rare: readonly string[],
+    { rare = this.options.rare, mustGoOn = false }: Bias,
   ): Action | undefined {
     const { random } = this.options;
     const isUsual = ({ action }: Offer): boolean => !rare.includes(action.type);
     const filters: readonly ((offer: Offer) => boolean)[] = [
       ({ isExit }) => isExit !== true,
+      ({ action }) => !(mustGoOn && this.conflicts.isExit(vertex, action)),
       (offer) => rare.length === 0 || random.below(10) === 0 || isUsual(offer),
       // A tick may change only what the specification does not show.
       ({ action }) =>
         mayBeRefused ||
         this.sequenceDriver.ticks.has(action.type) ||
         this.conflicts.hasEffect(vertex, action),
+      ({ action }) => !(mustGoOn && this.conflicts.isFinal(vertex, action)),
     ];
     const options = filters.reduce((all, filter) => {
       const some = all.filter(filter);

@@ -21,7 +21,7 @@ import { type Program, Random } from '../../../checker/index.ts';
 import { counted } from '../../../support/index.ts';
 import type { Binding, BoundModel } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
-import type { LockstepResult } from '../../compare/result.ts';
+import type { LockstepResult, LongRuns } from '../../compare/result.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import {
@@ -46,7 +46,7 @@ export interface StageOptions {
   readonly seed: number;
   /** If set, these random sequences replace all others. */
   readonly walks: BoundModel['walks'];
-  /** If set, only these sequences run. A replay repeats the calls of its trace in them. */
+  /** If set, only these sequences run, such as long runs or the calls of a trace. */
   readonly route?: (runner: SequenceRunner) => Coroutine<void>;
   /** The user's limit on states, which replaces the budget for races. */
   readonly maxStates: number | undefined;
@@ -124,16 +124,21 @@ export class SequenceStage {
 
   /** @throws TlaError, Unfinished */
   *run(): Coroutine<StageResult> {
+    return (yield* this.firstDifference()) ?? (yield* this.searchRecorded());
+  }
+
+  /** Runs the sequences. @returns undefined if each step was right */
+  *firstDifference(): Coroutine<StageResult | undefined> {
     const { recorded, sequenceDriver } = this;
     const first = yield* sequenceDriver.open(false);
     yield* sequenceDriver.release(isFailure(first));
     recorded.graph.startWith(first);
     const oracle = new Oracle(this.binding, recorded);
-    if (oracle.start === undefined) return yield* this.searchRecorded();
+    if (oracle.start === undefined) return undefined;
 
     // A guess about slow I/O may have given the first failure a schedule that no run repeats.
     const hasty = yield* this.failure(oracle, oracle.start, false);
-    if (hasty === undefined) return yield* this.searchRecorded();
+    if (hasty === undefined) return undefined;
     const failed = hasty.isConfirmed
       ? hasty
       : ((yield* this.failure(oracle, oracle.start, true)) ?? hasty);
@@ -185,7 +190,8 @@ export class SequenceStage {
    * @throws Unfinished
    */
   private *requireIndependentSystems(): Coroutine<void> {
-    const call = yield* this.sequenceDriver.firstNewFailure();
+    const { sequenceDriver } = this;
+    const call = sequenceDriver.firstNewFailure && (yield* sequenceDriver.firstNewFailure());
     if (call === undefined) return;
     throw new Unfinished(
       `${this.recorded.actionText(call)} returned on the first system, but no longer does after the same calls`,
@@ -248,7 +254,7 @@ export class SequenceStage {
         : undefined;
   }
 
-  private *searchRecorded(): Coroutine<StageResult> {
+  *searchRecorded(): Coroutine<StageResult> {
     const { recorded, binding } = this;
     const result = yield* this.options.search(startedBinding(binding, recorded));
     const { divergence } = result;
@@ -274,6 +280,12 @@ export class SequenceStage {
     live.graph.startWith(first);
     live.recordPath(segments.flat());
     return { result: yield* this.options.search(startedBinding(binding, live)), live };
+  }
+
+  /** The number of sequences so far, and of their calls. */
+  get size(): LongRuns {
+    const { systems = 0, segments = 0 } = this.runner?.spent ?? {};
+    return { count: systems, calls: segments };
   }
 
   private resultOf(result: LockstepResult, live: LiveModel): StageResult {

@@ -109,24 +109,16 @@ export const OF_BINDINGS: readonly Remedy[] = [
   },
   {
     name: 'conform --max-states',
-    before: run(handles(failsAtCall500)),
+    before: run(handles(stopsAt2000, { spec: 'Endless.tla' })),
     advice: 'set --max-states',
-    after: run(handles(failsAtCall500), { maxStates: 100 }),
+    after: run(handles(stopsAt2000, { spec: 'Endless.tla' }), { maxStates: 100 }),
     finds: '100 states',
   },
   {
     name: 'a key that leaves out a field',
-    before: run(handles(failsAtCall500)),
-    advice: 'a `key` that leaves out',
+    // The message that suggests it needs a network.
     after: run(handles(failsAtCall500, { key: ({ x }) => x })),
-    loses: 'Assumed: the key identifies all state',
-  },
-  {
-    name: 'variants',
-    before: run(handles(failsAtCall500)),
-    advice: 'set `variants: 8`',
-    after: run(handles(failsAtCall500, { variants: 8 })),
-    loses: "keeps at most 8 of the code's `variants`",
+    finds: 'x: 3 -> 9',
   },
   {
     name: 'a virtual clock for a real timer',

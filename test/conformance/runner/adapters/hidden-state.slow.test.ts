@@ -45,7 +45,9 @@ test.each<[string, () => object, number?]>([
         create: () => Object.assign(new Counter(), { calls: 0 }, more()),
         handlers: both<Counter & { calls: number }>((c, a) => c.calls++ < limit && step(c, a)),
       });
-    expect((await wornAfter(Infinity)).claim).toMatch(/^TESTED .* `variants`/);
+    expect((await wornAfter(Infinity)).claim).toMatch(
+      /^TESTED .* for each state of the specification/,
+    );
     expect((await wornAfter(20)).divergence?.path).toHaveLength(20);
   },
 );

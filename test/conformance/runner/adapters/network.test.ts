@@ -53,6 +53,24 @@ function ballot(bug?: Bug) {
   };
 }
 
+test('a node that forgets its vote after 60 calls fails, although its key leaves out that count', async () => {
+  const { create, handlers, ...options } = ballot();
+  type Worn = Voter & { calls: number };
+  const { divergence } = await check(folder, {
+    ...options,
+    create: (constants): Worn => ({ ...create(constants), calls: 0 }),
+    handlers: {
+      ...handlers,
+      Ask(s: Worn, action: unknown, world: World) {
+        if (++s.calls === 60) s.vote = null;
+        handlers.Ask(s, action, world);
+      },
+    },
+    key: ({ vote }) => [vote],
+  });
+  expect(divergence?.path).toHaveLength(59);
+});
+
 test('checking correct voting code over a simulated network visits as many states as model checking its specification does', async () => {
   const { claim, result } = await check(folder, ballot());
   const { distinct } = JSON.parse(

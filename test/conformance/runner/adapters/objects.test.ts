@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { both, Counter, check, counter, module, project, step } from './support.ts';
+import { both, Counter, check, counter, project, step } from './support.ts';
 
 const folder = project();
 
@@ -207,49 +207,6 @@ describe('hidden state', () => {
     expect(claim).toMatch(/^TESTED .* the key does not identify the whole state/);
   });
 
-  test('if the object under test has a call counter that grows for ever, the check stops as inconclusive and names that field', async () => {
-    const create = () => Object.assign(new Counter(), { calls: 0 });
-    const { verdict, claim } = await check<ReturnType<typeof create>>(folder, {
-      ...counter,
-      create,
-      handlers: both<ReturnType<typeof create>>((c, a) => [c.calls++, step(c, a)]),
-    });
-    expect(verdict).toBe('incomplete');
-    expect(claim).toMatch(
-      /infinitely many states.*They differ in the field calls. Give the binding a `key`/,
-    );
-  });
-
-  test('a long search warns once of a field that counts, but not if the key leaves it out', async () => {
-    folder.write(
-      module(
-        'Dials',
-        `VARIABLE d
-Init == d = [i \\in 1 .. 9 |-> 0]
-Flip(i) == d' = [d EXCEPT ![i] = 1 - @]
-Next == \\E i \\in 1 .. 9 : Flip(i)`,
-      ),
-    );
-    type Dials = { d: number[]; flips: number };
-    const dials = {
-      spec: 'Dials.tla',
-      create: () => ({ d: Array(9).fill(0), flips: 0 }),
-      handlers: {
-        Flip(system: Dials, { i }: Record<string, string>) {
-          system.d[Number(i) - 1] = system.d[Number(i) - 1] === 0 ? 1 : 0;
-          system.flips += 1;
-        },
-      },
-      copy: (system: Dials) => structuredClone(system),
-      read: ({ d }: Dials) => ({ d }),
-    };
-    const counting = await check(folder, dials, { mode: 'exhaustive', maxStates: 6000 });
-    expect(counting.warnings).toEqual([expect.stringMatching(/may never end.*`key`/)]);
-
-    const keyed = await check(folder, { ...dials, key: ({ d }: Dials) => d });
-    expect(keyed).toMatchObject({ verdict: 'identical', warnings: [] });
-  });
-
   test('if the specification counts up for ever, the check stops as inconclusive and suggests a CONSTRAINT', async () => {
     const { claim } = await check(folder, {
       ...counter,
@@ -259,16 +216,13 @@ Next == \\E i \\in 1 .. 9 : Flip(i)`,
     expect(claim).toMatch(/^INCOMPLETE .* more than 1000 steps. Bound the model with a CONSTRAINT/);
   });
 
-  test('if each new instance of the class under test gets a different id, the check is inconclusive and names the field id', async () => {
+  test('if each new instance of the class under test gets a different id, it is only tested, and the verdict names the field id', async () => {
     let made = 0;
-    const { verdict, claim } = await check(folder, {
+    const { claim } = await check(folder, {
       ...counter,
       create: () => Object.assign(new Counter(), { id: made++ }),
     });
-    expect(verdict).toBe('incomplete');
-    expect(claim).toContain(
-      'the system is not deterministic: create gave two different keys. They differ in the field id.',
-    );
+    expect(claim).toMatch(/^TESTED .* states do not end \(they differ in the field id\)/);
   });
 
   test("the check throws if the user's function for cloning the object under test makes a shallow copy, or one that differs from the original", async () => {
