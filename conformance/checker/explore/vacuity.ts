@@ -110,13 +110,30 @@ function wholeGap(
 
 function trivialWarning(g: Gen, property: Property, watch?: Watch): VacuityWarning | undefined {
   const { name, loc, immediate, temporal, all } = property;
-  if (!all.every((x) => g.analysis.isPure(x))) return undefined;
+  if (!all.every((x) => g.analysis.isPure(x) && (levelOf(x) === 0 || !testsOperator(g, x))))
+    return undefined;
   const enabled = alwaysEnabled(watch, name);
   const kind = attempt(g.model, () => trivialKind(g, immediate, temporal, enabled));
   if (kind !== 'constant' && kind !== 'fairness') return undefined;
   const isUntested = kind === 'constant' && all.some((x) => levelOf(x) > 0);
   const warning = { kind, property: name, message: TRIVIAL[kind], loc };
   return isUntested ? { ...warning, ...wholeGap(g.model, property, name) } : warning;
+}
+
+/**
+ * Recognizes `step = 1 => Sort(<<2, 1>>) = <<1, 2>>`. Its conclusion is constant, but evaluating it
+ * is the test.
+ */
+function testsOperator(g: Gen, x: Expr): boolean {
+  const { analysis } = g;
+  const isApplication = (y: Expr): boolean =>
+    y.k === 'call' && y.args.length > 0 && y.op.k === 'op' && y.op.native === undefined;
+  if (analysis.isClosedConstant(x)) return analysis.deep(x, new WeakMap(), isApplication);
+
+  const body = x.k === 'call' && x.args.length === 0 ? analysis.inlined(x.op) : undefined;
+  if (body !== undefined) return testsOperator(g, body);
+  if (x.k !== 'prim' || !['/\\', '\\/', '=>'].includes(x.op)) return false;
+  return (x.op === '/\\' ? x.args : x.args.slice(-1)).some((y) => testsOperator(g, y));
 }
 
 /** The warning for an invariant that reads only variables which no action can change. */
@@ -126,8 +143,7 @@ function unchangedWarning(
   fixed: readonly VarSym[],
 ): VacuityWarning | undefined {
   const { name, loc, all, isInvariant } = property;
-  // If nothing can change, the model only serves to enumerate its initial states.
-  if (!isInvariant || fixed.length === model.module.variables.length) return undefined;
+  if (!isInvariant) return undefined;
   const read = new Set(all.flatMap((x) => analysis.variables(x)));
   const names = fixed.filter(({ index }) => read.has(index)).map((variable) => variable.name);
   if (read.size === 0 || names.length < read.size || !all.every((x) => analysis.isPure(x)))
@@ -176,7 +192,9 @@ function partialGap(g: Gen, watch: Watch, witness: Witness): UntestedFormula | u
   const { property, conjunct, choice } = witness;
   // Where the other alternatives are false, the witness may be the violation itself.
   if (choice !== undefined && isTested(watch, choice)) return undefined;
-  return isSwitchedOff(g, witness) ? undefined : conjunctGap(property, conjunct);
+  return witness.isOfType || isSwitchedOff(g, witness)
+    ? undefined
+    : conjunctGap(property, conjunct);
 }
 
 /**

@@ -50,6 +50,11 @@ export interface Witness {
   readonly outer: readonly number[];
   /** The numbers of the witnesses that are found whenever this one is, in the same state. */
   readonly implied: readonly number[];
+  /**
+   * Set for the S of `\A x \in S : x \in T`, where T is constant. That only states a type, as
+   * `S \subseteq T` does.
+   */
+  readonly isOfType: boolean;
   /** Whether the part is only evaluated under a condition. */
   readonly isGuarded: boolean;
   /** The calls that lead from the property to the part. */
@@ -294,11 +299,19 @@ class Finder implements Witnesses {
     if (at.isNegated && isGuarded(at))
       return this.visit(x.body, { ...at, frames, isInBranch: true });
     const place = this.reached(at, x);
+    const isOfType = !at.isNegated && this.statesType(x.body);
     const sets = x.bounds.map((bound) => {
       const absent: Expr = { ...x, q: 'A', bounds: [bound], body: never(x) };
-      return this.add('set', meaningOf(bound.set, at.scope), absent, place);
+      return this.add('set', meaningOf(bound.set, at.scope), absent, place, isOfType);
     });
     this.visit(x.body, { ...inside(place, sets), frames });
+  }
+
+  private statesType(x: Expr): boolean {
+    if (x.k === 'quant') return x.q === 'A' && this.statesType(x.body);
+    if (x.k !== 'prim') return false;
+    if (x.op === '/\\') return x.args.every((y) => this.statesType(y));
+    return ['\\in', '\\subseteq'].includes(x.op) && this.analysis.isClosedConstant(nth(x.args, 1));
   }
 
   /** Enters a LET, the argument of a parameter, or the definition that is called. */
@@ -400,7 +413,13 @@ class Finder implements Witnesses {
   }
 
   /** Adds a witness. @returns its number */
-  private add(kind: Witness['kind'], part: Expr, formula: Expr, place: Place): number {
+  private add(
+    kind: Witness['kind'],
+    part: Expr,
+    formula: Expr,
+    place: Place,
+    isOfType = false,
+  ): number {
     const at = kind === 'subscript' ? place : this.earliest(formula, place);
     const { property, conjunct, choice, time, subscript, outer, implied, calls } = at;
     return (
@@ -416,6 +435,7 @@ class Finder implements Witnesses {
         needsExplored: at.isTemporal || time !== place.time,
         outer,
         implied,
+        isOfType,
         isGuarded: isGuarded(at),
         calls,
       }) - 1

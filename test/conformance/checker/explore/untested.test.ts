@@ -21,6 +21,7 @@ Set(v, e) == v' = e
 Steal == Set(owner, 2) /\ UNCHANGED <<phase, tries, failed, queue>>
 Stealing == Next \/ Steal
 Still == UNCHANGED vars
+AnyOwner == phase = "new" /\ tries = 0 /\ failed = FALSE /\ owner \in 1..2 /\ queue = <<>>
 TypeOK == tries \in 0..Top /\ owner \in 1..2 /\ queue \in Seq(Nat) /\ Top \in Nat
 Late == tries = 3 => phase # "new"
 Within(s, t) == Len(s) <= Len(t) /\ \A i \in 1..Len(s) : s[i] = t[i]
@@ -32,14 +33,18 @@ Unfinished == phase # "done"
 const CONSTANTS = { Audited: 'FALSE', Guests: '{}', Labels: '{}', Top: '2' };
 
 interface Settings extends Partial<typeof CONSTANTS> {
+  readonly init?: string;
   readonly next?: string;
   readonly more?: string;
 }
 
-function check(formula: string, { next = 'Next', more = '', ...own }: Settings = {}): CheckResult {
+function check(
+  formula: string,
+  { init = 'Init', next = 'Next', more = '', ...own }: Settings = {},
+): CheckResult {
   const constants = Object.entries({ ...CONSTANTS, ...own }).map((pair) => pair.join(' = '));
   const section = formula.includes('[]') ? 'PROPERTY' : 'INVARIANT';
-  const config = `INIT Init NEXT ${next} ${section} P CHECK_DEADLOCK FALSE ${more}
+  const config = `INIT ${init} NEXT ${next} ${section} P CHECK_DEADLOCK FALSE ${more}
     CONSTANTS ${constants.join(' ')}`;
   const model = loadModel(
     { path: 'M.tla', text: `---- MODULE M ----\n${JOB}P == ${formula}\n====\n` },
@@ -83,7 +88,10 @@ describe('the gaps of a property', () => {
       TypeOK /\ (tries = 1 => TRUE) -- P.2
       []TypeOK /\ [][tries' = 3 => failed]_vars -- P.2
       Late /\ (tries = 4 => failed) -- P P
+      tries = 3 => Len(Upto(2)) = 2 -- P
       TypeOK
+      TypeOK /\ \A i \in DOMAIN queue : queue[i] \in 0..Top
+      tries # 1 \/ Len(Upto(2)) = 2
       TypeOK /\ (tries = 2 => ~failed)
       Within(Upto(tries), <<>>) \/ Within(<<>>, Upto(tries))
     `),
@@ -119,10 +127,11 @@ describe('the gaps of a property', () => {
   );
 
   it.each([
-    ['an operator primes the variable as its parameter', 'Stealing'],
-    ['the model only enumerates its initial states', 'Still'],
-  ])('an invariant counts as tested if %s', (_, next) =>
-    expect(gaps('owner < 3', { next })).toEqual([]),
+    ['an operator primes the variable as its parameter', { next: 'Stealing' }],
+    ['the model has no step that changes anything', { next: 'Still' }],
+    ['the initial predicate chooses the value', { init: 'AnyOwner' }],
+  ])('an invariant counts as tested if %s', (_, settings) =>
+    expect(gaps('owner < 3', settings)).toEqual([]),
   );
 
   it.each(
