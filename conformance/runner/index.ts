@@ -32,6 +32,7 @@ export {
   limitOfGap,
   limitsOf,
 } from './check/limits.ts';
+export { isClosed } from './check/untested-gaps.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,

@@ -5,6 +5,7 @@ import {
   commandFact,
   fact,
   finding,
+  isClosed,
   judge,
   limitNotes,
   unfinished,
@@ -49,6 +50,7 @@ export function reviewVerdict(review: Review): Verdict {
   ];
   const open = models.filter((model) => isUnfinished(review, model));
   const claim = claimOf(review);
+  const testedParts = new Set(models.flatMap((model) => model.testedParts ?? []));
 
   const notes = [
     isWrong && finding('REFUTED', 'divergence', refutedText(review)),
@@ -85,7 +87,12 @@ export function reviewVerdict(review: Review): Verdict {
       partlyCompared.length > 0 &&
         `the parts of the results of ${firstFew(partlyCompared, MAX_ACTIONS)} that differ between runs or are not data`,
     ),
-    ...limitNotes(models.map(({ binding, limits = [] }) => ({ binding, limits }))),
+    ...limitNotes(
+      models.map(({ binding, limits = [] }) => ({
+        binding,
+        limits: limits.filter(({ gap }) => gap === undefined || !isClosed(gap, testedParts)),
+      })),
+    ),
     bound('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
     ...review.neverTaken.map(({ gap }) => gap),
     ...reviewGaps(review),

@@ -6,16 +6,17 @@
 import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
 import type { Kit, RaftFinding } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
-import type {
-  Acceptance,
-  Changes,
-  DivergenceDocument,
-  Gap,
-  Guard,
-  LockstepResult,
-  Relation,
-  SpaceTime,
-  TraceResult,
+import {
+  type Acceptance,
+  type Changes,
+  type DivergenceDocument,
+  type Gap,
+  type Guard,
+  isClosed,
+  type LockstepResult,
+  type Relation,
+  type SpaceTime,
+  type TraceResult,
 } from '../../runner/index.ts';
 import type { ModelChoice, ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
 import { counted, getOrCompute, groupBy, sumOf } from '../../support/index.ts';
@@ -194,7 +195,7 @@ export function withGaps(report: ModelReport, more: readonly Gap[]): ModelReport
 /** One model may test the part of a property that another one leaves untested. */
 export function withoutClosedGaps(models: readonly ModelReport[]): readonly ModelReport[] {
   const tested = new Set(models.flatMap(({ result }) => result.properties?.testedParts ?? []));
-  const isOpen = ({ parts }: Gap): boolean => parts?.every((id) => tested.has(id)) !== true;
+  const isOpen = (gap: Gap): boolean => !isClosed(gap, tested);
   return models.map((model) => {
     const { gaps } = model.result;
     return gaps ? { ...model, result: { ...model.result, gaps: gaps.filter(isOpen) } } : model;

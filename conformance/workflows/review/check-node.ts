@@ -60,7 +60,15 @@ export function summaryOf(
   result: LockstepResult,
 ): Pick<
   ModelReview,
-  'states' | 'transitions' | 'depth' | 'bounds' | 'taken' | 'counts' | 'limits' | 'hasPassed'
+  | 'states'
+  | 'transitions'
+  | 'depth'
+  | 'bounds'
+  | 'taken'
+  | 'counts'
+  | 'limits'
+  | 'testedParts'
+  | 'hasPassed'
 > {
   const { states, transitions, depth, actions, wide, live, untakenSteps } = result;
   const taken = [...actions].flatMap(([name, count]) => (count > 0 ? name : []));
@@ -72,7 +80,12 @@ export function summaryOf(
   };
   const hasPassed = result.verdict === 'identical';
   const bounds = boundsSentence(model, job.method === 'wide');
-  return { states, transitions, depth, bounds, taken, counts, hasPassed, limits: limitsOf(result) };
+  const judged = {
+    hasPassed,
+    limits: limitsOf(result),
+    testedParts: result.properties?.testedParts,
+  };
+  return { states, transitions, depth, bounds, taken, counts, ...judged };
 }
 
 /** What a search of the new version shows by itself. */

@@ -84,8 +84,15 @@ async function confirmRefutations(
   for (const refuted of given.filter((model) => model.refuted > 0 && !model.hasOldBounds)) {
     const [alone] = await runAlone([refuted.name], 'after');
     if (alone?.complete !== true || alone.refuted > 0) break;
-    const { hasPassed, counts, limits, reached } = alone;
-    const passed = { ...withdrawn(refuted, SHARED_STATE), hasPassed, counts, limits, reached };
+    const { hasPassed, counts, limits, testedParts, reached } = alone;
+    const passed = {
+      ...withdrawn(refuted, SHARED_STATE),
+      hasPassed,
+      counts,
+      limits,
+      testedParts,
+      reached,
+    };
     models = models.map((model) => (model === refuted ? passed : model));
   }
   return models;

@@ -203,6 +203,8 @@ export interface ModelReview {
   readonly counts?: Pick<LockstepResult, 'actions' | 'wide' | 'live' | 'untakenSteps'> | undefined;
   /** The limits of the comparison of the new code with the new specification, if that has run. */
   readonly limits?: readonly Limit[] | undefined;
+  /** The ids of the parts of properties that the same comparison has tested. */
+  readonly testedParts?: readonly string[] | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */
   readonly hasAllOrders?: boolean;
 }

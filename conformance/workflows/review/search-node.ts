@@ -109,13 +109,14 @@ async function compareVersions(
   // Whatever fails `conform` must fail the review too.
   const whole = await checkNewVersion(job, bindings, true, onProgress);
   if (whole.refuted || whole.violated) return { changes, ...whole };
-  const { hasPassed = false, bounds, counts, limits, notChecked } = whole;
+  const { hasPassed = false, bounds, counts, limits, testedParts, notChecked } = whole;
   return {
     ...both,
     bounds,
     hasPassed,
     counts,
     limits,
+    testedParts,
     notChecked,
     complete: complete && hasPassed,
     unread,

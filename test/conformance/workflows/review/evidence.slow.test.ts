@@ -22,7 +22,7 @@ function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string
 /** The change repairs this bug, so only a run of the true old version can reveal the change. */
 const WRONG = 'export const stride = 2;';
 const REPAIRED =
-  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nAssumed +the key identifies.*\nNot checked +property Returns, deadlock\nTo check .*\nTime .*\n\nCHANGED .*; specification and code agree/m;
+  /^Compared +1 model, 4 states, 4 transitions\nChanged +Turn\nAssumed +the key identifies.*\nNot checked +deadlock\nTo check .*\nTime .*\n\nCHANGED .*; specification and code agree/m;
 const GEAR = '{ "name": "gear", "type": "module", "exports": "./index.js" }';
 const from = (name: string): string => `export { stride } from '${name}';`;
 const reading = (path: string): string =>
@@ -274,7 +274,11 @@ test('a new constraint is not mistaken for global state', () => {
     .commit()
     .edit(
       ['Dial.tla', 'Top == 5', 'Top == 5\nShort == x < 2'],
-      ['Dial.cfg', 'PROPERTY Returns', 'PROPERTY Returns CONSTRAINT Short'],
+      [
+        'Dial.cfg',
+        'PROPERTY Returns',
+        'PROPERTY Returns CONSTRAINT Short (* expect vacuous: Returns *)',
+      ],
     );
   const out = review(dial);
   expect(out).toMatch(/^CHANGED/m);
