@@ -60,6 +60,7 @@ export const PRE_MERGE_TESTS: readonly string[] = [
   'test/conformance/runner/compare/sameness.test.ts',
   'test/conformance/runner/compare/walk.test.ts',
   'test/conformance/runner/loader/routes.test.ts',
+  'test/conformance/runner/pure/renaming.test.ts',
   'test/conformance/runner/replay/linear.test.ts',
   'test/conformance/runner/replay/missing-term.test.ts',
   'test/conformance/runner/report/escaping.test.ts',

@@ -95,15 +95,24 @@ function read({ processes, network }: PaxosSystem, c: Constants): object {
   };
 }
 
+interface Running {
+  readonly model: Model<PaxosSystem, PaxosAction>;
+  readonly all: readonly PaxosAction[];
+}
+
 const model = (name: string) => ({ name, config: `models/MCPaxos_${name}.cfg` });
 
 /** @param code a test may pass a mutant */
 export function paxosBinding(
   code: Pick<typeof original, 'paxos' | 'majorities'> = original,
 ): AnyBinding {
-  const systems = new WeakMap<Constants, Model<PaxosSystem, PaxosAction>>();
-  const systemOf = (c: Constants): Model<PaxosSystem, PaxosAction> => {
-    const system = systems.get(c) ?? rememberingModel(code.paxos, paxosConfig(c, code.majorities));
+  const systems = new WeakMap<Constants, Running>();
+  const systemOf = (c: Constants): Running => {
+    const known = systems.get(c);
+    if (known !== undefined) return known;
+
+    const config = paxosConfig(c, code.majorities);
+    const system = { model: rememberingModel(code.paxos, config), all: code.paxos.actions(config) };
     systems.set(c, system);
     return system;
   };
@@ -120,8 +129,9 @@ export function paxosBinding(
     ],
     relation: 'identical',
     init: (c) => initial(code.paxos, paxosConfig(c, code.majorities)),
-    events: (s, c) => [...systemOf(c).actions(s)],
-    step: (s, action, c) => systemOf(c).next(s, action),
+    // The disabled actions are tried too, because they reveal a missing guard.
+    events: (_, c) => systemOf(c).all,
+    step: (s, action, c) => systemOf(c).model.next(s, action),
     read,
     source: 'src/paxos/actions.ts',
   });

@@ -1,6 +1,6 @@
 import { groupBy } from '../../support/index.ts';
 import type { LockstepResult } from '../compare/result.ts';
-import type { Acceptance } from '../notes/gaps.ts';
+import { type Acceptance, entryIn } from '../notes/gaps.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { bound, type Gap, gap, type Note } from '../notes/notes.ts';
 
@@ -21,7 +21,9 @@ export interface Limit {
 }
 
 export function gapsOf(unchecked: readonly Unchecked[], acceptance: Acceptance): readonly Gap[] {
-  return unchecked.map(({ of, name, text }) => gap(of, name, text, acceptance));
+  return unchecked.map(({ of, name, text, entry }) =>
+    gap(of, name, text, entry === undefined ? acceptance : entryIn(acceptance.where, entry)),
+  );
 }
 
 export function limitOfGap(gap: Gap): Limit {
@@ -55,7 +57,11 @@ export function limitsOf(result: Omit<LockstepResult, 'divergence'>): readonly L
         gaps.every(({ of }) => of !== 'skippable') &&
         'the check is one-way: the binding lists no required steps, so a skipped step is not detected',
     ),
-    ...limits('assumption', result.inferred?.isGuessed && inferenceText(result.inferred.meanings)),
+    ...limits(
+      'assumption',
+      result.inferred?.isGuessed &&
+        'a message that `steps` does not name may stand for any step that fits its result',
+    ),
     ...limits('uncompared', hidden && `${hidden}, which \`read\` leaves out`),
     ...limits('untried', ...(live?.notTried ?? [])),
   ];
@@ -78,10 +84,4 @@ export function limitNotes(models: readonly Limited[]): readonly Note[] {
   return models.flatMap(({ binding, limits }) =>
     limits.map((limit) => limit.gap ?? bound(LABELS[limit.kind], textOf(binding, limit))),
   );
-}
-
-/** The reader can see here if two events are swapped. */
-function inferenceText(meanings: readonly string[]): string {
-  const found = meanings.length === 0 ? '' : `: ${meanings.join(', ')}`;
-  return `an event that \`steps\` does not name may stand for any step that fits its result${found}`;
 }

@@ -128,10 +128,8 @@ export interface InferredSummary {
   readonly taken: readonly string[];
   /** True if each step of either side was one step of the other. */
   readonly isOneToOne: boolean;
-  /** True if an event has taken a step that neither its name nor the binding has named. */
+  /** True if a delivery has taken a step that the binding has not named. */
   readonly isGuessed: boolean;
-  /** What the events of the code's own were found to do, as in `lock takes Request`. */
-  readonly meanings: readonly string[];
   /** The variables that `read` leaves out. */
   readonly omitted: readonly string[];
 }

@@ -53,6 +53,7 @@ import { Skippable } from './skippable.ts';
 import { SpecGraph } from './spec-graph.ts';
 import { constantReader, createTla } from './tla.ts';
 import { type ToldChoice, ToldChoices } from './told-choices.ts';
+import { Witnesses } from './witnesses.ts';
 
 /** An action's fields are truncated to this many characters. */
 const FIELD_LENGTH = 60;
@@ -71,6 +72,8 @@ export type Mismatch<S, A> =
       readonly values: readonly number[];
       /** With the relation `refines`, what the binding may accept. */
       readonly departure?: 'declined' | 'narrowed';
+      /** An action that means this step and is refused, although another action takes it. */
+      readonly ignored?: A;
     }
   | { readonly kind: 'not-a-stutter'; readonly successor: CodeSuccessor<S, A> }
   | { readonly kind: 'no-such-step'; readonly action: A; readonly text: string }
@@ -182,6 +185,7 @@ export class Sides<S, A extends Tagged> extends Labels {
   /** Caches the labels of required steps by the identity of their parameter list. */
   private readonly requiredOf: Recent<StepLabel> = new Recent(CACHED_LISTS);
   private readonly deciders: Map<number, number | undefined> = new Map();
+  readonly witnesses: () => Witnesses = once(() => new Witnesses(this.program.model));
   private readonly analysis: () => Analysis = once(() => new Analysis(this.program.model));
   /** The labels seen so far for each type of action. */
   private readonly labelsOfType: Map<string, Set<number>>;
@@ -369,7 +373,7 @@ export class Sides<S, A extends Tagged> extends Labels {
         `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
       );
     const label = this.labelOfSteps(steps);
-    if (ignoresState(entry)) this.stepOf.set(action, label);
+    if (takesAtMost(entry, 1)) this.stepOf.set(action, label);
     this.labelsOfType.get(action.type)?.add(label.label);
     return label;
   }
@@ -416,7 +420,7 @@ export class Sides<S, A extends Tagged> extends Labels {
   }
 
   /** The action whose fields must match the specification's choices, if there is one. */
-  callOf(action: A): A | undefined {
+  callOf({ action }: CodeSuccessor<S, A>): A | undefined {
     return action;
   }
 
@@ -597,11 +601,11 @@ const HIDDEN_PARAMETERS = /\barguments\b|\[native code\]/;
 const hasExactLength = new WeakMap<object, boolean>();
 
 /**
- * True if an entry of `actions` cannot receive its second argument, `from`. Its `length` is not
- * enough, because that is 0 for `(...args) =>`.
+ * True if a function of the binding cannot receive more arguments than these, such as the state.
+ * Its `length` is not enough, because that is 0 for `(...args) =>`.
  */
-function ignoresState(entry: (...args: never[]) => unknown): boolean {
-  if (entry.length >= 2) return false;
+export function takesAtMost(entry: (...args: never[]) => unknown, count: number): boolean {
+  if (entry.length > count) return false;
   return getOrCompute(
     hasExactLength,
     entry,

@@ -9,14 +9,14 @@
  * Matching evaluates the action a second time. A binding that accepts the gap saves that work.
  */
 import type { Tagged } from '../../../src/core/index.ts';
-import { attempt, getOrCompute, listOf, once } from '../../support/index.ts';
+import { attempt, getOrCompute, listOf } from '../../support/index.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import { type Label, type Labels, STUTTER } from './labels.ts';
 import { fits } from './matcher.ts';
 import type { CodeSuccessor, Pair } from './paired-states.ts';
 import { toJson } from './to-json.ts';
-import { fieldName, type Witnessed, Witnesses } from './witnesses.ts';
+import { fieldName, type Witnessed, type Witnesses } from './witnesses.ts';
 
 /** The results that the specification has for the fields of one call. */
 export interface ToldChoice {
@@ -43,8 +43,10 @@ type Told<S, A> = {
   readonly told: ToldChoice;
 };
 
-interface Calling<A> extends Labels {
-  callOf(action: A): A | undefined;
+interface Calling<S, A> extends Labels {
+  readonly isInferred: boolean;
+  witnesses(): Witnesses;
+  callOf(successor: CodeSuccessor<S, A>): A | undefined;
 }
 
 /** With `isSample`, one in this many pairs is matched. */
@@ -55,17 +57,15 @@ export class ToldChoices<S, A extends Tagged> {
   isSample = false;
   /** True once a call has named a choice. */
   hasMatched = false;
-  private readonly labels: Calling<A>;
+  private readonly labels: Calling<S, A>;
   private readonly accepted: ReadonlySet<string>;
-  private readonly witnesses: () => Witnesses;
   /** For each type of action whose results could not be told apart, the reason. */
   private readonly unmatched: Map<string, string> = new Map();
   private readonly calls: Map<Label, Calls> = new Map();
 
-  constructor(labels: Calling<A>, accepted: readonly string[] = []) {
+  constructor(labels: Calling<S, A>, accepted: readonly string[] = []) {
     this.labels = labels;
     this.accepted = new Set(accepted);
-    this.witnesses = once(() => new Witnesses(labels.program.model));
   }
 
   unchecked(): readonly Unchecked[] {
@@ -83,7 +83,7 @@ export class ToldChoices<S, A extends Tagged> {
   mismatchIn(from: Pair<S>, all: readonly CodeSuccessor<S, A>[]): Told<S, A> | undefined {
     if (this.isSample && from.fpA % SAMPLE !== 0) return undefined;
 
-    const successors = all.filter(({ action }) => this.labels.callOf(action) !== undefined);
+    const successors = all.filter((successor) => this.labels.callOf(successor) !== undefined);
     this.collectResults(successors);
 
     const strays: Told<S, A>[] = [];
@@ -127,14 +127,14 @@ export class ToldChoices<S, A extends Tagged> {
     const isScalar = told.fields.every((name) => typeof Reflect.get(action, name) !== 'object');
     if (isScalar && matchedIn === successors) return true;
 
-    // A step with a single result has nothing to swap.
-    if (results.length > 1 || matchedIn !== undefined)
+    // A step with a single result has nothing to swap, but its event may still be the wrong one.
+    if (results.length > 1 || matchedIn !== undefined || (isScalar && this.labels.isInferred))
       this.unmatched.set(action.type, otherForm(told));
     return false;
   }
 
-  private callIn({ action }: CodeSuccessor<S, A>): A {
-    return this.labels.callOf(action) ?? action;
+  private callIn(successor: CodeSuccessor<S, A>): A {
+    return this.labels.callOf(successor) ?? successor.action;
   }
 
   private callsOf(claim: Label): Calls {
@@ -161,7 +161,7 @@ export class ToldChoices<S, A extends Tagged> {
             : value === step.parameters[i - fields.length]?.value),
       );
     const names = [...fields, ...step.parameters.map(({ name }) => fieldName(name))];
-    const all = this.witnesses().of(from.values, step.name, names);
+    const all = this.labels.witnesses().of(from.values, step.name, names);
     if (all === undefined) return undefined;
     const fitting = all.filter(agrees);
     return {
@@ -177,7 +177,7 @@ export class ToldChoices<S, A extends Tagged> {
       const step = this.labels.action(claim.label);
       return (
         step?.parameters.every(({ name }) => fieldName(name) !== field) === true &&
-        this.witnesses().binds(step.name, field)
+        this.labels.witnesses().binds(step.name, field)
       );
     });
   }

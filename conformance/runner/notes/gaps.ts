@@ -19,6 +19,8 @@ export const GAP_KINDS = {
   unconfirmed: ['option'],
 
   // conform
+  unnamed: ['own'],
+  guard: ['binding'],
   unmatched: ['binding'],
   declined: ['binding'],
   narrowed: ['binding'],
@@ -34,7 +36,7 @@ export const GAP_KINDS = {
   waiting: ['binding'],
 
   // validate
-  field: ['own', 'option'],
+  field: ['binding', 'own', 'option'],
   message: ['own'],
   file: ['own'],
   order: ['own', 'option'],
@@ -76,12 +78,32 @@ export type Acceptance = {
       readonly accepted: AcceptedNames | undefined;
     }
   | {
-      /** Options are joined on one line. */
-      readonly syntax: 'own line' | 'own option';
+      /** Options are joined on one line, and the entries of a new table get their braces. */
+      readonly syntax: 'own line' | 'own option' | 'new steps';
       readonly line: string;
       readonly isPresent: boolean;
     }
 );
+
+/** What Lockstep would write into the `steps` of a pure binding for one kind of event. */
+export interface ProposedEntry {
+  readonly role: string | undefined;
+  /** The form that `steps` has now. */
+  readonly steps: 'none' | 'table' | 'function';
+  readonly lines: readonly string[];
+}
+
+/** @param binding names the binding, as in `the binding Lock in binding.ts` */
+export function entryIn(binding: string, { role, steps, lines }: ProposedEntry): Acceptance {
+  const owner = role === undefined ? binding : `the role ${role} of ${binding}`;
+  const where = {
+    none: owner,
+    table: `\`steps\` of ${owner}, in place of any entry of the same name`,
+    function: `${owner}, or make its function \`steps\` say the same`,
+  }[steps];
+  const syntax = steps === 'table' ? 'own line' : 'new steps';
+  return { syntax, where, line: lines.join('\n'), isPresent: false };
+}
 
 export function isAccepted(acceptance: Acceptance, kind: GapKind, name: string): boolean {
   return 'line' in acceptance
@@ -95,21 +117,32 @@ interface Open {
   readonly acceptance: Acceptance;
 }
 
+interface Remedy {
+  readonly where: string;
+  readonly lines: readonly string[];
+  /** True if the lines close the gaps, and follow from what the code has done. */
+  readonly isGuess: boolean;
+}
+
 /** The lines that accept some gaps, for each place. */
-export function acceptingLines(
-  gaps: readonly Open[],
-): readonly { readonly where: string; readonly lines: readonly string[] }[] {
+export function acceptingLines(gaps: readonly Open[]): readonly Remedy[] {
   const places = groupBy(gaps, ({ acceptance }) => `${acceptance.syntax} ${acceptance.where}`);
   return [...places.values()].map((own) => ({
     where: own[0].acceptance.where,
     lines: linesAt(own[0].acceptance, own),
+    isGuess: own[0].of === 'unnamed',
   }));
 }
 
 function linesAt(place: Acceptance, gaps: readonly Open[]): readonly string[] {
   if ('line' in place) {
     const lines = new Set(gaps.flatMap(({ acceptance: a }) => ('line' in a ? a.line : [])));
-    return place.syntax === 'own option' ? [[...lines].join(' ')] : [...lines];
+    if (place.syntax === 'own option') return [[...lines].join(' ')];
+
+    const all = [...lines].flatMap((line) => line.split('\n'));
+    return place.syntax === 'own line'
+      ? all
+      : ['steps: {', ...all.map((line) => `  ${line}`), '},'];
   }
 
   // An object can have only one `accept`, so the line must be able to replace the present one.
@@ -142,7 +175,7 @@ function linesAt(place: Acceptance, gaps: readonly Open[]): readonly string[] {
   }
 }
 
-function quoted(text: string): string {
+export function quoted(text: string): string {
   const json = JSON.stringify(text);
   return /['\\]/.test(json) ? json : `'${text}'`;
 }

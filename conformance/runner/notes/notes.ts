@@ -10,7 +10,7 @@
  * See docs/design/runner.md.
  */
 import type { EXIT } from '../../support/index.ts';
-import { type Acceptance, type GapKind, isAccepted } from './gaps.ts';
+import { type Acceptance, type GapKind, isAccepted, type ProposedEntry } from './gaps.ts';
 
 /** A labelled line of a verdict. */
 export interface Fact {
@@ -129,7 +129,10 @@ export interface Gap {
 }
 
 /** A gap whose acceptance has not been looked up yet. */
-export type Unchecked = Pick<Gap, 'of' | 'name' | 'text'>;
+export interface Unchecked extends Pick<Gap, 'of' | 'name' | 'text'> {
+  /** Set if only an entry in `steps` closes the gap. */
+  readonly entry?: ProposedEntry;
+}
 
 /** Gaps are plain data, because they pass between threads, shards and the cache. */
 export function gap(of: GapKind, name: string, text: string, acceptance: Acceptance): Gap {

@@ -1,6 +1,6 @@
 /**
  * `pureBinding`, which binds reducers in plain JavaScript values. It is a front end to the runner
- * of `anyBinding`, with sides that infer the specification's steps.
+ * of `anyBinding`, with sides that find the specification's steps for each event.
  * See docs/design/runner.md.
  */
 import type { Program } from '../../checker/index.ts';
@@ -88,6 +88,13 @@ const EVENTS: FieldRule = [
   (x) => Array.isArray(x) || typeof x === 'function',
 ];
 
+const STEPS: FieldRule = [
+  'an object with a function for each kind of event, or one function for all',
+  (x) =>
+    typeof x === 'function' ||
+    (isObject(x) && !Array.isArray(x) && Object.values(x).every(EVENTS[1])),
+];
+
 const COMMON = { ...BINDING_RULES, relation: oneOf('identical', 'refines') };
 
 function misfitsOf(options: AnyOptions): readonly Misfit[] {
@@ -97,8 +104,8 @@ function misfitsOf(options: AnyOptions): readonly Misfit[] {
     return fieldMisfits(options, { ...COMMON, ...rules }, ['spec', 'roles', 'read']);
   }
 
-  const functions = { init: FUNCTION, step: FUNCTION, steps: FUNCTION, read: FUNCTION };
-  const rules = { ...COMMON, ...functions, handlers: HANDLERS, events: EVENTS };
+  const functions = { init: FUNCTION, step: FUNCTION, read: FUNCTION };
+  const rules = { ...COMMON, ...functions, handlers: HANDLERS, events: EVENTS, steps: STEPS };
   const isReducer = options.step !== undefined;
   return [
     ...fieldMisfits(options, rules, ['spec', 'init', isReducer ? 'events' : 'handlers']),
@@ -116,7 +123,7 @@ const OF_NODE: Readonly<Record<string, FieldRule>> = {
   events: EVENTS,
   receive: FUNCTION,
   restart: FUNCTION,
-  steps: FUNCTION,
+  steps: STEPS,
 };
 
 /**

@@ -1,12 +1,15 @@
 /**
- * The comparison of a pair whose steps are inferred. It has three rules:
+ * The comparison of a pair of a pure binding. It has four rules:
  *
- * 1. Each step of the code is silent, or is one or a few steps of the specification.
+ * 1. Each step of the code is silent, or is one or a few steps of the specification, among them
+ *    the steps that its event means.
  * 2. None of these is a further step that has an event of its own. Code that releases a lock twice
  *    would otherwise pass, as two steps.
  * 3. The code can take each step that the specification enables (compare/omissions.ts).
+ * 4. It ignores no own event whose step it takes for another event. A lease that never expires
+ *    would otherwise pass, because its holder can still release it.
  *
- * The user may accept a breach of the last two for an action.
+ * The user may accept a breach of the last three for an action.
  *
  * Tests: test/conformance/runner/pure/inference.test.ts and omissions.test.ts.
  */
@@ -16,20 +19,31 @@ import { STUTTER } from '../compare/labels.ts';
 import { Omissions } from '../compare/omissions.ts';
 import { type Focus, PairCheck } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
-import { type Explanation, furtherSteps } from './explainer.ts';
+import type { SpecEdge } from '../compare/spec-graph.ts';
+import type { Explanation } from './explainer.ts';
 import type { Inferring, Taken } from './inferring.ts';
-import { FACTS, type Input } from './system.ts';
+import type { Meaning } from './meanings.ts';
+import type { Offers } from './offers.ts';
+import { FACTS, type Facts, type Input } from './system.ts';
 
 export class InferringCheck extends PairCheck<unknown, Input> {
   declare protected readonly sides: Inferring;
   private readonly omissions: Omissions<unknown, Input>;
+  /** For each label, the last comparison in which the code has taken such a step. */
+  private readonly takenIn: Float64Array;
+  private comparisons = 0;
 
   constructor(sides: Inferring) {
     super(sides);
+    this.takenIn = new Float64Array(sides.instanceOfLabel.length);
     this.omissions = new Omissions(sides, (_, to) => typedAs<Taken>(to).explanation?.covers);
   }
 
-  protected match(pair: Pair<unknown>, _: readonly Input[], focus: Focus<Input> | undefined): void {
+  protected match(
+    pair: Pair<unknown>,
+    refused: readonly Input[],
+    focus: Focus<Input> | undefined,
+  ): void {
     const taken = typedAs<readonly Taken[]>(this.successors);
     const { isStepLeft } = this.sides;
     for (const successor of taken) this.noteEvent(pair, successor, taken);
@@ -46,6 +60,73 @@ export class InferringCheck extends PairCheck<unknown, Input> {
       if (changes.get(name) !== true) changes.set(name, !isSameState(to, pair));
     }
     if (isStepLeft) this.findOmissions(this.omissions, pair, focus);
+    this.checkOwnEvents(pair, refused, taken, focus === undefined ? this.sides.offers : undefined);
+  }
+
+  /** @param offers undefined unless these are all events of the state, and their list may vary */
+  private checkOwnEvents(
+    from: Pair<unknown>,
+    refused: readonly Input[],
+    taken: readonly Taken[],
+    offers: Offers | undefined,
+  ): void {
+    const { meanings, graph } = this.sides;
+    const enabled = graph.stepsFrom(from);
+    const isAgreed = this.mismatches.length === 0;
+    const now = ++this.comparisons;
+    for (const { action, meaning, label, explanation } of taken) {
+      if (meaning.isOwn) offers?.note(action[FACTS], meaning, label !== STUTTER);
+      for (const i of explanation?.covers ?? []) this.takenIn[enabled[i]?.label ?? 0] = now;
+    }
+
+    const isTaken = (label: number): boolean => this.takenIn[label] === now;
+    for (const input of refused) {
+      const facts = input[FACTS];
+      if (facts.cause !== 'event') continue;
+      const meaning = meanings.of(facts, from.state);
+      offers?.note(facts, meaning, false);
+      if (isAgreed && meaning.patterns[0]?.labels.some(isTaken))
+        this.checkIgnored(input, this.stepOfAnother(from, facts, meaning, taken));
+    }
+    offers?.endState(enabled);
+  }
+
+  private checkIgnored(ignored: Input, step: SpecEdge | undefined): void {
+    const { sides } = this;
+    if (step === undefined || sides.unmapped.has(ignored[FACTS])) return;
+
+    const { instance, label, to } = step;
+    const name = sides.nameOf(label);
+    const mismatch = { kind: 'spec-only', instance, values: to.values, ignored } as const;
+    if (sides.departures.isAccepted('declined', name)) sides.departures.note('declined', name);
+    else this.mismatches.push({ ...mismatch, departure: 'declined' });
+  }
+
+  /**
+   * The step that an event means, if its node takes that step for another input. Without such an
+   * input, the code may still need silent steps first.
+   */
+  private stepOfAnother(
+    from: Pair<unknown>,
+    { node }: Facts,
+    meaning: Meaning,
+    taken: readonly Taken[],
+  ): SpecEdge | undefined {
+    const { patterns, graph } = this.sides;
+    const [pattern] = meaning.patterns;
+    if (pattern === undefined) return undefined;
+
+    // One label shows neither a step's choices nor whether the next step is possible.
+    const needsSameMeaning =
+      meaning.patterns.length > 1 || (pattern.action?.isLabel && pattern.choices.length > 0);
+    const enabled = graph.stepsFrom(from);
+    const isMeant = (step: SpecEdge): boolean =>
+      patterns.allows(pattern, from, step, true) && !isSameState(step.to, from);
+    return taken
+      .filter((one) => !needsSameMeaning || one.meaning === meaning)
+      .filter(({ action }) => action[FACTS].node === node)
+      .flatMap(({ explanation }) => explanation?.covers.flatMap((i) => enabled[i] ?? []) ?? [])
+      .find(isMeant);
   }
 
   private confirm(from: Pair<unknown>, successor: Taken): void {
@@ -69,9 +150,10 @@ export class InferringCheck extends PairCheck<unknown, Input> {
   }
 
   private noteEvent(from: Pair<unknown>, successor: Taken, all: readonly Taken[]): void {
-    const { experience, explainer, graph } = this.sides;
-    const { action, explanation } = successor;
+    const { experience, graph } = this.sides;
+    const { action, meaning, explanation } = successor;
     if (explanation === undefined) return;
+    if (meaning.isOwn) this.noteEffect(from, successor, explanation);
 
     const { steps, covers } = explanation;
     const { kind, cause } = action[FACTS];
@@ -85,39 +167,46 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     const first = graph.stepsFrom(from);
     experience.types.add(action.type);
     experience.isOneToOne &&= steps.length === 1 || hasSameData(from, successor);
-    experience.isGuessed ||= steps.length > 0 && !explainer.demandsOf(action[FACTS]).isCall;
+    experience.isGuessed ||= steps.length > 0 && cause === 'message' && !meaning.isNamed;
     for (const { label } of steps) experience.noteTaken(this.sides.nameOf(label), kind);
     if (steps.length === 1 && covers.length > 1)
       for (const i of covers) experience.noteTaken(this.sides.nameOf(first[i]?.label ?? -1), kind);
 
-    this.noteGuess(from, action, explanation);
+    if (cause === 'message' && !meaning.isNamed && steps.length === 1)
+      this.noteGuess(
+        action,
+        covers.map((i) => first[i]),
+      );
 
     // A loss may look like a step by which the receiver drops the message.
     const isOwnStep =
-      cause === 'event' ||
-      (cause === 'fault' &&
-        all.every((one) => one.action[FACTS].cause === 'fault' || !isSameState(one, successor)));
-    if (!isOwnStep || (steps.length === 1 && covers.length > 1)) return;
-
-    const further = steps.length > 1 ? furtherSteps(steps, explainer.demandsOf(action[FACTS])) : [];
-    for (const step of steps)
-      if (!further.includes(step)) experience.asked.add(this.sides.nameOf(step.label));
+      cause === 'fault' &&
+      covers.length === 1 &&
+      all.every((one) => one.action[FACTS].cause === 'fault' || !isSameState(one, successor));
+    if (isOwnStep) for (const { label } of steps) experience.asked.add(this.sides.nameOf(label));
   }
 
-  private noteGuess(from: Pair<unknown>, input: Input, { steps, covers }: Explanation): void {
+  private noteGuess({ type }: Input, steps: readonly (SpecEdge | undefined)[]): void {
     const { sides } = this;
-    const { cause } = input[FACTS];
-    // All steps of a message count as further steps if there are several.
-    if (cause !== 'event' && (cause !== 'message' || steps.length > 1)) return;
-    if (sides.explainer.demandsOf(input[FACTS]).isCall) return;
-
-    const all = sides.graph.stepsFrom(from);
-    // `isUnasked` judges the further steps.
-    const first = steps.length === 1 ? covers.map((i) => all[i]) : steps.slice(0, 1);
-    const [name, ...others] = new Set(first.map((step) => sides.nameOf(step?.label ?? STUTTER)));
+    const [name, ...others] = new Set(steps.map((step) => sides.nameOf(step?.label ?? STUTTER)));
     // If several actions have this effect, nothing tells which one was meant.
-    if (name !== undefined && others.length === 0)
-      sides.experience.noteGuess(input.type, name, cause === 'event' && steps.length === 1);
+    if (name !== undefined && others.length === 0) sides.experience.noteGuess(type, name);
+  }
+
+  /** Collects the evidence from which the missing entry of an event is proposed. */
+  private noteEffect(
+    from: Pair<unknown>,
+    { action, meaning }: Taken,
+    { steps, covers }: Explanation,
+  ): void {
+    const { unmapped, graph } = this.sides;
+    if (steps.length === 0 || !unmapped.has(action[FACTS])) return;
+
+    const possible =
+      steps.length === 1
+        ? covers.flatMap((i) => graph.stepsFrom(from)[i] ?? []).map((step) => [from, step] as const)
+        : steps.map((step, i) => [steps[i - 1]?.to ?? from, step] as const);
+    unmapped.noteEffect(action[FACTS], meaning, possible);
   }
 
   private isAllowed(from: Pair<unknown>, successor: Taken, explanation: Explanation): boolean {
@@ -126,11 +215,11 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     return explanation.steps.length === 1 || isDiscard || hasSameData(from, successor);
   }
 
-  private isUnasked(successor: Taken, { steps }: Explanation): boolean {
-    const { experience, explainer } = this.sides;
-    if (steps.length < 2) return false;
+  private isUnasked({ meaning }: Taken, { steps, further }: Explanation): boolean {
+    const { experience } = this.sides;
+    // An own event without a meaning leaves the check incomplete anyway.
+    if (steps.length < 2 || (meaning.isOwn && !meaning.isNamed)) return false;
 
-    const further = furtherSteps(steps, explainer.demandsOf(successor.action[FACTS]));
     const names = further.map(({ label }) => this.sides.nameOf(label));
     for (const name of names) experience.followers.add(name);
     return names.some(

@@ -4,6 +4,7 @@ import { typedAs } from '../compare/cast.ts';
 import { Recent } from '../compare/recent.ts';
 import { Canonical } from './canonical.ts';
 import { each } from './each.ts';
+import { isSameEvent } from './events.ts';
 import { addressOf, type Envelope, type InFlight, Network } from './network.ts';
 import type { AnyClusterOptions, AnyNodeCode } from './options.ts';
 import type { Setting } from './setting.ts';
@@ -13,6 +14,7 @@ import {
   type Facts,
   type Input,
   isObject,
+  type Owner,
   type System,
   typeOf,
   valueText,
@@ -29,12 +31,22 @@ interface Member {
   readonly id: string | number;
   readonly role: string;
   readonly code: AnyNodeCode;
+  readonly owner: Owner;
   /** The inputs of its own, for each of its states. */
   readonly own: Recent<readonly Input[]>;
+  /** `events` often returns equal events in the same positions. These are the first of them. */
+  readonly firstAt: Facts[];
 }
 
 /** What a node does with an event. It is null if nothing happens. */
 type Effect = { readonly state: unknown; readonly sent: readonly Envelope[] } | null;
+
+/** Where an event comes from: a message, or else the node's own list. */
+interface Origin extends Pick<Facts, 'sameAs'> {
+  readonly envelope?: Envelope;
+  /** True if the message gives the node further events. */
+  readonly isOneOfSeveral?: boolean;
+}
 
 interface NodeFacts extends Facts {
   readonly member: Member;
@@ -50,11 +62,12 @@ interface NetworkFacts extends Facts {
   readonly after: InFlight;
 }
 
-/** A specification with an action of this name demands it for a restart. */
+/** The type of the event for a restart. */
 const RESTART = 'Restart';
 
 export class Cluster implements System {
   readonly readsState = false;
+  readonly listsByState: boolean;
   private readonly options: AnyClusterOptions;
   private readonly setting: Setting;
   /** Whether a result that changes nothing is still a step. */
@@ -77,10 +90,19 @@ export class Cluster implements System {
     this.members = Object.entries(this.roles ?? {}).flatMap(([role, given]) => {
       if (given?.code === undefined)
         throw setting.misfit('roles', `roles.${role} must be a result of role(names, { ... })`);
-      return [given.names]
-        .flat()
-        .map((id) => ({ name: String(id), id, role, code: given.code, own: new Recent() }));
+      const { names, code } = given;
+      return [names].flat().map((id): Member => {
+        const owner: Owner = {
+          role,
+          node: typeof names === 'object' ? id : undefined,
+          steps: typedAs(code.steps),
+          beforeState: 2,
+          argumentsIn: (state) => [id, typedAs<ClusterState>(state).nodes[id]],
+        };
+        return { name: String(id), id, role, code, owner, own: new Recent(), firstAt: [] };
+      });
     });
+    this.listsByState = this.members.some(({ code }) => typeof code.events === 'function');
 
     const names = this.members.map(({ name }) => name);
     const repeated = names.find((name, i) => names.indexOf(name) < i);
@@ -136,11 +158,19 @@ export class Cluster implements System {
 
     const listed = typeof events === 'function' ? events(state, member.id) : events;
     const inputs = [
-      ...Array.from(listed, (event) => this.inputOf(member, event, undefined)),
+      ...Array.from(listed, (event, position) => this.ownInput(member, event, position)),
       ...(restart === undefined ? [] : [this.restartOf(member, restart)]),
     ];
     if (isObject(key)) member.own.set(key, inputs);
     return inputs;
+  }
+
+  private ownInput(member: Member, event: unknown, position: number): Input {
+    const earlier = member.firstAt[position];
+    const sameAs = earlier && isSameEvent(earlier.event, event) ? earlier : undefined;
+    const input = this.inputOf(member, event, { sameAs });
+    if (sameAs === undefined) member.firstAt[position] = input[FACTS];
+    return input;
   }
 
   private deliveriesOf(envelope: Envelope): readonly Input[] {
@@ -153,19 +183,16 @@ export class Cluster implements System {
           const events = receive === undefined ? [message] : [receive(message, member.id)].flat();
           return events
             .filter((event) => event !== undefined)
-            .map((event) => this.inputOf(member, event, envelope, events.length > 1));
+            .map((event) =>
+              this.inputOf(member, event, { envelope, isOneOfSeveral: events.length > 1 }),
+            );
         }),
     );
   }
 
-  /** @param isOneOfSeveral whether the message gives the node further events */
-  private inputOf(
-    member: Member,
-    event: unknown,
-    envelope: Envelope | undefined,
-    isOneOfSeveral: boolean = false,
-  ): Input {
-    const { name: node, id, role, code } = member;
+  private inputOf(member: Member, event: unknown, origin: Origin): Input {
+    const { envelope, isOneOfSeveral, sameAs } = origin;
+    const { name: node, role, code, owner } = member;
     const isOfMessage = envelope !== undefined && !isOneOfSeveral;
     const type = isOfMessage ? typeOf(envelope.message, 'message') : typeOf(event, 'event');
     const facts: NodeFacts = {
@@ -173,7 +200,9 @@ export class Cluster implements System {
       node,
       event,
       kind: `${role} ${type}`,
-      steps: code.steps?.(event, id),
+      owner,
+      sameAs,
+      fixed: undefined,
       text: () =>
         isOfMessage
           ? `${node} receives ${valueText(envelope.message)}`
@@ -190,13 +219,17 @@ export class Cluster implements System {
   }
 
   private restartOf(member: Member, restart: NonNullable<AnyNodeCode['restart']>): Input {
-    const { name: node, id, role } = member;
+    const { name: node, id, role, owner } = member;
+    // A function for all events need not expect a restart that its name explains.
+    const isExplained =
+      typeof owner.steps === 'function' && this.setting.labels.some(({ name }) => name === RESTART);
     const facts: NodeFacts = {
       cause: 'event',
       node,
-      event: RESTART,
+      event: { type: RESTART },
       kind: `${role} ${RESTART}`,
-      steps: undefined,
+      owner: isExplained ? { ...owner, steps: undefined } : owner,
+      fixed: undefined,
       text: () => `${node} restarts`,
       member,
       envelope: undefined,
@@ -335,7 +368,8 @@ function networkInput(cause: Cause, verb: string, { message }: Envelope, after: 
     node: undefined,
     event: message,
     kind: verb,
-    steps: undefined,
+    owner: undefined,
+    fixed: undefined,
     text: () =>
       cause === 'discard'
         ? `${addressOf(message) ?? 'each node'} ignores ${valueText(message)}`

@@ -6,11 +6,14 @@ import type { Described } from '../compare/findings.ts';
 import { STUTTER } from '../compare/labels.ts';
 import type { Pair } from '../compare/paired-states.ts';
 import type { Mismatch } from '../compare/sides.ts';
+import type { SpecEdge } from '../compare/spec-graph.ts';
 import { stateDifferences } from '../report/diff.ts';
-import { type Explanation, furtherSteps, NAMING_ADVICE } from './explainer.ts';
+import type { Explanation } from './explainer.ts';
 import { likeliestEvent, likeliestSteps } from './guesses.ts';
 import type { Inferring, Taken } from './inferring.ts';
 import { lastRead } from './last-read.ts';
+import { INFERRED } from './meanings.ts';
+import { NAMING_ADVICE } from './patterns.ts';
 import { FACTS, type Input } from './system.ts';
 
 /** @returns undefined if the report is the same as for any other binding */
@@ -36,7 +39,10 @@ function described(
   m: Mismatch<unknown, Input>,
   before: Pair<unknown> | undefined,
 ): Described | undefined {
-  if (m.kind === 'spec-only') return omitted(sides, from, m, before);
+  if (m.kind === 'spec-only')
+    return m.ignored === undefined
+      ? omitted(sides, from, m, before)
+      : ignored(sides, from, m, m.ignored);
   if (m.kind !== 'code-only' || m.told !== undefined) return undefined;
 
   const successor = typedAs<Taken>(m.successor);
@@ -44,9 +50,12 @@ function described(
   const found = unexplained(sides, from, successor);
   return {
     ...found,
-    ...(explanation && {
-      notes: [...(found.notes ?? []), ...notesOn(sides, successor, explanation)],
-    }),
+    notes: [
+      ...(found.notes ?? []),
+      ...(explanation
+        ? notesOn(sides, successor, explanation)
+        : otherSteps(sides, from, successor)),
+    ],
     kind: found.sequence === undefined ? 'code-only' : 'no-sequence',
     code: [successor.values],
     lastRead: lastRead(sides.system, from.state, action),
@@ -56,16 +65,19 @@ function described(
 type OfStep = Omit<Described, 'kind' | 'code'>;
 
 function unexplained(sides: Inferring, from: Pair<unknown>, successor: Taken): OfStep {
-  const { action: input, values } = successor;
+  const { action: input, meaning, values } = successor;
   const event = sides.actionText(input);
-  const { mustBeSilent } = sides.explainer.demandsOf(input[FACTS]);
+  const mustBeSilent = meaning.isNamed && meaning.patterns.length === 0;
   const { taken = [], label } = mustBeSilent ? {} : likeliestSteps(sides, from, successor);
   const action = label === undefined ? undefined : sides.action(label);
   const source = { spec: actionLocation(sides, label ?? STUTTER), action: input.type };
   if (label === undefined) {
+    const [named] = meaning.patterns;
     const fault = mustBeSilent
       ? 'the binding allows no step, but a variable changes'
-      : 'no step of the specification fits';
+      : named?.labels.length === 0
+        ? `a variable changes, although the model has no ${named.name} with these arguments,`
+        : 'no step of the specification fits';
     const message = `${fault} when ${whenText(sides, input)}`;
     return { message, step: { label: event, action }, spec: [], source };
   }
@@ -97,7 +109,9 @@ function unexplained(sides: Inferring, from: Pair<unknown>, successor: Taken): O
       spec.length === 0
         ? `the code takes ${step} here, the specification does not`
         : `${step} leads to different states`;
-    const notes = input[FACTS].node === undefined ? [] : [`in this step, ${event}`];
+    if (input[FACTS].node === undefined)
+      return { message, step: { label: event, action }, spec, source };
+    const notes = [`in this step, ${event}`];
     return { message, step: { label: step, action }, spec, source, notes };
   }
 
@@ -113,32 +127,77 @@ function whenText(sides: Inferring, input: Input): string {
 /** Several steps may explain a bug by accident, so they are only a note. */
 function notesOn(
   sides: Inferring,
-  { action, claim }: Taken,
-  { steps }: Explanation,
+  { claim }: Taken,
+  { steps, further }: Explanation,
 ): readonly string[] {
   if (sides.relation === 'identical')
     return [`this takes ${steps.length} steps, but the relation \`identical\` demands exactly one`];
 
-  const { experience, explainer, departures } = sides;
-  const demands = explainer.demandsOf(action[FACTS]);
-  const further = furtherSteps(steps, demands);
+  const { experience, departures } = sides;
   const name = further
     .map(({ label }) => sides.nameOf(label))
     .find((one) => experience.asked.has(one) && !departures.isAccepted('unasked', one));
-  // Other steps that must first enable the named one are what a missing guard looks like.
-  const isPrepared = demands.isCall && further[0] === steps[0];
   return [
     `this has the effect of ${claim.text}, but ${name} has an event of its own`,
-    isPrepared
-      ? 'if the event is meant to take all these steps, name them with `steps`'
-      : departures.advice('unasked', name ?? ''),
+    departures.advice('unasked', name ?? ''),
   ];
+}
+
+/** Says what an own event has done in place of its step, because its entry may be too narrow. */
+function otherSteps(sides: Inferring, from: Pair<unknown>, successor: Taken): readonly string[] {
+  const { meaning, values } = successor;
+  if (!meaning.isOwn || !meaning.isNamed) return [];
+
+  const { explainer, graph } = sides;
+  const start = graph.nodeOf(from);
+  const { steps = [] } =
+    explainer.single(start, values, INFERRED) ??
+    explainer.several(start, values, { ...meaning, isOwn: false }, undefined) ??
+    {};
+  const isOfItsAction = ({ label }: SpecEdge): boolean =>
+    meaning.patterns.some(({ action }) => action?.places.some((one) => one.label === label));
+  // Another argument for the same action is a bug, and no entry should follow it.
+  if (steps.every(isOfItsAction)) return [];
+
+  const text = steps.map(({ label }) => sides.labelText(label)).join('; ');
+  return [
+    `this has the effect of ${text}. If the event is meant to do that in this state, its entry in \`steps\` must say so`,
+  ];
+}
+
+type Missing = Mismatch<unknown, Input> & { readonly kind: 'spec-only' };
+
+/** The code takes the step for another event, but ignores this one. */
+function ignored(
+  sides: Inferring,
+  from: Pair<unknown>,
+  { instance, values }: Missing,
+  input: Input,
+): Described {
+  const label = sides.labelOfInstance[instance] ?? STUTTER;
+  const step = sides.labelText(label);
+  const name = sides.meanings.of(input[FACTS], from.state).patterns[0]?.name;
+  const meant = name === sides.nameOf(label) ? step : name;
+  const event = sides.actionText(input);
+  const when = input[FACTS].node === undefined ? `it handles ${event}` : event;
+  return {
+    kind: 'spec-only',
+    message: `the code does nothing when ${when}, although that means ${meant}, which is enabled`,
+    step: { label: step, action: sides.action(label) },
+    spec: [values],
+    code: [],
+    source: { spec: actionLocation(sides, label), action: input.type },
+    lastRead: lastRead(sides.system, from.state, input),
+    notes: [
+      'the code takes this step only for another event. If this one is meant to do nothing in this state, its entry in `steps` must return [] here',
+    ],
+  };
 }
 
 function omitted(
   sides: Inferring,
   from: Pair<unknown>,
-  { instance, values, departure }: Mismatch<unknown, Input> & { readonly kind: 'spec-only' },
+  { instance, values, departure }: Missing,
   before: Pair<unknown> | undefined,
 ): Described {
   const label = sides.labelOfInstance[instance] ?? STUTTER;
@@ -146,7 +205,8 @@ function omitted(
   const suspect = likeliestEvent(sides, from, label, values, before);
   const { input, at = from, effect = 'ignored' } = suspect ?? {};
 
-  const isCall = input !== undefined && sides.labelFor(input, at.state).label === label;
+  const isRefused = input !== undefined && effect === 'ignored' && at === from;
+  const isCall = isRefused && sides.labelFor(input, at.state).label === label;
   const stub = [...sides.unwritten].find((type) => type === input?.type);
   const silently = effect !== 'last' && at !== from ? ', even after silent steps' : '';
   const message =

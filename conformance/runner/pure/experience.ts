@@ -1,6 +1,10 @@
 /** What a check has learned so far about the events of the code and the steps that they take. */
 import { getOrCompute } from '../../support/index.ts';
-import { type Cause, type Facts, typeOf } from './system.ts';
+import type { Labels } from '../compare/labels.ts';
+import type { Unchecked } from '../notes/notes.ts';
+import { kindOf } from './events.ts';
+import type { Meaning } from './meanings.ts';
+import type { Cause, Facts } from './system.ts';
 
 export class Experience {
   /** The types of the inputs that have had an effect. */
@@ -15,32 +19,36 @@ export class Experience {
   readonly changes: Map<string, boolean> = new Map();
   /** False once an event was silent, or has taken several steps. */
   isOneToOne = true;
-  /** True once an event has taken a step that nothing has named. */
+  /** True once a delivery has taken a step that nothing has named. */
   isGuessed = false;
-  /** For each type of the code's own events, the actions that it was inferred to take alone. */
+  private readonly labels: Labels;
+  /** For each type of message, the actions that it was inferred to take alone. */
   private readonly guessed: Map<string, Set<string>> = new Map();
-  /** The same for messages, and for events with several steps. The verdict does not list these. */
-  private readonly otherGuesses: Map<string, Set<string>> = new Map();
-  /** The type of the event that names an action, by the action's name in lower case. */
+  /** For each action that an own event means, the kind of that event. */
   private readonly owners: Map<string, string> = new Map();
   private readonly alone: Map<string, Set<unknown>> = new Map();
-  private readonly offered: Set<string> = new Set();
+  private readonly offered: Set<Meaning['patterns']> = new Set();
 
   /** @param handled the actions that have a handler */
-  constructor(handled: readonly string[]) {
+  constructor(labels: Labels, handled: readonly string[]) {
+    this.labels = labels;
     this.asked = new Set(handled);
   }
 
-  /** An event asks for the actions that it names, even if the code never lets it take them. */
-  noteOffered({ kind, cause, event, steps }: Facts): void {
-    if (this.offered.has(kind)) return;
-    this.offered.add(kind);
-    for (const { type } of steps ?? []) this.asked.add(type);
-    if (cause !== 'event') return;
+  /** An event asks for the actions that it means, even if the code never lets it take them. */
+  noteOffered({ event }: Facts, meaning: Meaning): void {
+    if (!meaning.isNamed || this.offered.has(meaning.patterns)) return;
+    this.offered.add(meaning.patterns);
+    for (const { labels, action } of meaning.patterns)
+      for (const name of labels.map((label) => this.labels.nameOf(label))) {
+        this.asked.add(name);
+        // The label of an inner action also has the steps of others.
+        if (meaning.isOwn && action?.isInner === false) this.owners.set(name, kindOf(event));
+      }
+  }
 
-    const own = typeOf(event, '');
-    if (steps === undefined) this.asked.add(own);
-    for (const { type } of steps ?? [{ type: own }]) this.owners.set(type.toLowerCase(), own);
+  hasOwnEvent(label: number): boolean {
+    return this.owners.has(this.labels.nameOf(label));
   }
 
   /** False if such an event has taken this step alone before, so that there is nothing to note. */
@@ -53,32 +61,18 @@ export class Experience {
     getOrCompute(this.takers, name, () => new Set()).add(kindOfEvent);
   }
 
-  noteGuess(type: string, name: string, isListed: boolean): void {
-    const guessed = isListed ? this.guessed : this.otherGuesses;
-    getOrCompute(guessed, type, () => new Set()).add(name);
+  noteGuess(type: string, name: string): void {
+    getOrCompute(this.guessed, type, () => new Set()).add(name);
   }
 
-  get meanings(): readonly string[] {
-    return [...this.guessed].map(([type, names]) => `${type} takes ${[...names].join(' or ')}`);
-  }
-
-  /**
-   * An event or a message that does the job of another event is what a misplaced branch looks like.
-   * An event that names the action owns it. Otherwise an event owns it if it takes nothing else,
-   * whereas the suspect has another job too.
-   */
-  get ambiguities(): readonly (readonly [action: string, text: string])[] {
-    const events = [...this.guessed];
-    const onlyTaker = (name: string): string | undefined =>
-      events.find(([, own]) => own.size === 1 && own.has(name))?.[0];
-    return [...events, ...this.otherGuesses].flatMap(([type, names]) =>
-      [...names].flatMap((name) => {
-        if (name.toLowerCase() === type.toLowerCase()) return [];
-
-        const other =
-          this.owners.get(name.toLowerCase()) ?? (names.size > 1 ? onlyTaker(name) : undefined);
-        const text = `that ${type} is meant to take ${name} too, as ${other} does. To check that, name its steps with \`steps\``;
-        return other === undefined || other === type ? [] : [[name, text] as const];
+  /** A message that does the job of an own event is what a misplaced branch looks like. */
+  get ambiguities(): readonly Unchecked[] {
+    return [...this.guessed].flatMap(([type, names]) =>
+      [...names].flatMap((name): Unchecked | [] => {
+        const other = this.owners.get(name);
+        const isLikeOwn = other === type || name.toLowerCase() === type.toLowerCase();
+        const text = `that ${type} is meant to take ${name} too, as ${other} does. To check that, give ${type} an entry in \`steps\``;
+        return other === undefined || isLikeOwn ? [] : { of: 'unasked', name, text };
       }),
     );
   }

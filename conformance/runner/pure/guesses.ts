@@ -11,7 +11,6 @@ import type { Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
 import type { SpecEdge } from '../compare/spec-graph.ts';
 import { stateDifferences } from '../report/diff.ts';
-import type { Pattern } from './explainer.ts';
 import type { Inferring, Taken } from './inferring.ts';
 import { FACTS, type Input } from './system.ts';
 
@@ -44,7 +43,7 @@ function wordsOfChange(sides: Inferring, from: readonly number[], to: readonly n
 }
 
 /** By convention, the first parameter of an action is the node that takes it. */
-export function isOfNode(sides: Labels, label: number, input: Input): boolean {
+function isOfNode(sides: Labels, label: number, input: Input): boolean {
   const value = sides.action(label)?.parameters[0]?.value;
   return (
     value !== undefined && String(scalarOf(sides.program.model.heap, value)) === input[FACTS].node
@@ -70,8 +69,7 @@ export interface Guess {
 
 /** An event that is named takes that step. For another, the rest may be a further step. */
 export function likeliestSteps(sides: Inferring, from: Pair<unknown>, successor: Taken): Guess {
-  const { patterns, isCall } = sides.explainer.demandsOf(successor.action[FACTS]);
-  const [pattern] = patterns;
+  const pattern = successor.meaning.patterns[0]?.labels;
   const { heap } = sides.program.model;
   const distance = (a: readonly number[], b: readonly number[]): number =>
     stateDifferences(heap, sides.variables, a, b).length;
@@ -80,7 +78,7 @@ export function likeliestSteps(sides: Inferring, from: Pair<unknown>, successor:
   const isPart = ({ label, to }: SpecEdge): boolean => {
     const own = distance(from.values, to.values);
     const rest = distance(to.values, values);
-    return pattern?.has(label) !== false && own > 0 && rest > 0 && own + rest === whole;
+    return pattern?.includes(label) !== false && own > 0 && rest > 0 && own + rest === whole;
   };
 
   const first = best(
@@ -90,11 +88,11 @@ export function likeliestSteps(sides: Inferring, from: Pair<unknown>, successor:
   const [rest, likeness] = first ? likeliestStep(sides, first.to, successor, undefined) : [];
   // Otherwise the first step has merely changed too much.
   if (first !== undefined && (likeness ?? 0) > MIN_FURTHER) return { taken: [first], label: rest };
-  if (isCall && pattern?.size === 1) return { taken: [], label: [...pattern][0] };
+  if (pattern?.length === 1) return { taken: [], label: pattern[0] };
 
   const [label, own] = likeliestStep(sides, from, successor, pattern);
   const isUsual = isUsualFor(sides, label ?? STUTTER, successor.action);
-  return { taken: [], label: isCall || isUsual || own > 0 ? label : undefined };
+  return { taken: [], label: pattern !== undefined || isUsual || own > 0 ? label : undefined };
 }
 
 function isUsualFor(sides: Inferring, label: number, input: Input): boolean {
@@ -106,7 +104,7 @@ function likeliestStep(
   sides: Inferring,
   from: SpecState,
   { action, values }: Taken,
-  pattern: Pattern | undefined,
+  pattern: readonly number[] | undefined,
 ): readonly [label: number | undefined, likeness: number] {
   const change = wordsOfChange(sides, from.values, values);
   const nearest = new Map<number, number>();
@@ -124,7 +122,9 @@ function likeliestStep(
     Number(isOfNode(sides, label, action) || sides.action(label)?.parameters.length === 0) +
     Number(enabled.has(label)) / 2 +
     mentioned(sides, label, words);
-  const labels = [...sides.instanceOfLabel.keys()].filter((label) => pattern?.has(label) !== false);
+  const labels = [...sides.instanceOfLabel.keys()].filter(
+    (label) => pattern?.includes(label) !== false,
+  );
   const found = best(labels, (label) => (nearest.get(label) ?? 0) + hints(label) / 8);
   return [found, nearest.get(found ?? STUTTER) ?? 0];
 }
@@ -150,7 +150,7 @@ export function likeliestEvent(
   values: readonly number[],
   before: Pair<unknown> | undefined,
 ): Suspect | undefined {
-  const { explainer, experience } = sides;
+  const { meanings, experience } = sides;
   const takers = experience.takers.get(sides.nameOf(label));
   const otherTakers = new Set([...experience.takers.values()].flatMap((kinds) => [...kinds]));
   const words = new Set([
@@ -158,12 +158,12 @@ export function likeliestEvent(
     ...wordsOfChange(sides, from.values, values),
   ]);
 
-  const scoreOf = ({ input, effect, depth }: Suspect): number => {
+  const scoreOf = ({ input, at, effect, depth }: Suspect): number => {
     const isSilent = effect === 'silent';
     const facts = input[FACTS];
-    const { patterns, isCall } = explainer.demandsOf(facts);
-    const isNamed = patterns.length === 0 || patterns.some((pattern) => pattern.has(label));
-    if (!isNamed && effect !== 'last') return -1;
+    const { patterns, isNamed } = meanings.of(facts, at.state);
+    const isCall = patterns.some(({ labels }) => labels.includes(label));
+    if (isNamed && !isCall && effect !== 'last') return -1;
 
     const own = wordsIn(facts.text());
     const isUsual = takers?.has(facts.kind) === true;

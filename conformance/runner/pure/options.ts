@@ -3,7 +3,7 @@ import type { Relation } from '../compare/binding.ts';
 import type { Fields } from '../compare/json-fields.ts';
 import type { BindingOptions } from '../compare/options.ts';
 import type { NetworkKind } from './network.ts';
-import type { Step } from './system.ts';
+import type { Owner, Step } from './system.ts';
 
 /** The types of a specification, as `lockstep codegen` writes them, or looser ones. */
 export interface Types {
@@ -26,6 +26,36 @@ interface Common<Omitted> extends Omit<BindingOptions, 'omit'> {
   readonly omit?: readonly Omitted[] | undefined;
   /** With `identical`, an event takes one step unless the code returns `undefined` or its input. */
   readonly relation?: Relation | undefined;
+}
+
+/** The key of an event in the table `steps`. */
+type KindOf<E> = E extends string
+  ? E
+  : E extends { readonly type: infer Type extends string | number }
+    ? Type
+    : E extends { readonly kind: infer Kind extends string | number }
+      ? Kind
+      : 'event' | 'message';
+
+type OfKind<E, Kind> = E extends unknown ? (Kind extends KindOf<E> ? E : never) : never;
+
+/**
+ * Returns the steps that an event must take, unless it is silent. An empty list demands that it is
+ * silent, and `undefined` says nothing. As a method, it may declare narrower parameters.
+ */
+type StepsOf<E, Rest extends readonly unknown[]> = {
+  of(event: E, ...rest: Rest): readonly Step[] | undefined;
+}['of'];
+
+/** An entry for each kind of event, or one function for all. */
+type Steps<E, Rest extends readonly unknown[], More = never> =
+  | StepsOf<E, Rest>
+  | {
+      readonly [Kind in KindOf<E | More>]?: StepsOf<OfKind<E | More, Kind>, Rest> | readonly Step[];
+    };
+
+interface Restart {
+  readonly type: 'Restart';
 }
 
 type Handlers<T extends Types, S> = {
@@ -62,11 +92,8 @@ type Reading<T extends Types, S, Omitted> = {
 export type ReducerOptions<T extends Types, S, E, Omitted> = Common<Omitted> & {
   /** @param first an initial state of the specification, which matters only if it has several */
   init(constants: T['constants'], first: T['state']): S;
-  /**
-   * Names the steps that an event must take, unless it is silent. An empty list demands that it is
-   * silent, and `undefined` leaves its steps to inference.
-   */
-  steps?(event: E): readonly Step[] | undefined;
+  /** What each event means, unless it has the name and the parameters of its action. */
+  readonly steps?: Steps<NoInfer<E>, [state: NoInfer<S>, constants: T['constants']]> | undefined;
 } & Code<T, S, E> &
   Reading<T, NoInfer<S>, NoInfer<Omitted>>;
 
@@ -89,10 +116,10 @@ export interface NodeCode<Id, S, E, Sent, Received, First, Got = E, Own = E> {
   /** The state after a crash, made from what the node keeps on disk. */
   restart?(state: S, id: Id): NoInfer<S>;
   /**
-   * Names the steps that an event must take, unless it is silent. An empty list demands that it is
-   * silent, and `undefined` leaves its steps to inference.
+   * What each own event means, unless it has the name and the parameters of its action. The steps
+   * of a message without an entry are inferred.
    */
-  steps?(event: E, id: Id): readonly Step[] | undefined;
+  readonly steps?: Steps<NoInfer<E>, [id: Id, state: NoInfer<S>], Restart> | undefined;
 }
 
 export type AnyNodeCode = NodeCode<string | number, unknown, unknown, unknown, unknown, object>;
@@ -137,7 +164,7 @@ export interface AnyReducerOptions extends Common<string> {
   step?(state: unknown, event: unknown, constants: object): unknown;
   readonly handlers?: Handlers<Types, unknown>;
   readonly events?: readonly unknown[] | ((state: unknown, constants: object) => Iterable<unknown>);
-  steps?(event: unknown): readonly Step[] | undefined;
+  readonly steps?: Owner['steps'];
   read?(state: unknown, constants: object): unknown;
 }
 

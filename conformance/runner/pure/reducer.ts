@@ -5,6 +5,7 @@ import { typedAs } from '../compare/cast.ts';
 import { CodeHash } from '../compare/code-hash.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
+import { isSameEvent } from './events.ts';
 import type { AnyReducerOptions } from './options.ts';
 import type { Setting } from './setting.ts';
 import {
@@ -12,6 +13,7 @@ import {
   type Facts,
   type Input,
   isObject,
+  type Owner,
   type System,
   typeOf,
   valueText,
@@ -19,6 +21,8 @@ import {
 
 export class Reducer implements System {
   readonly readsState: boolean;
+  readonly listsByState: boolean;
+  private readonly owner: Owner;
   private readonly options: AnyReducerOptions;
   private readonly setting: Setting;
   /** The inputs of every state, unless the binding lists them for each. */
@@ -33,6 +37,14 @@ export class Reducer implements System {
   constructor(options: AnyReducerOptions, setting: Setting) {
     const { events, handlers = {} } = options;
     this.readsState = options.read === undefined;
+    this.listsByState = typeof events === 'function';
+    this.owner = {
+      role: undefined,
+      node: undefined,
+      steps: options.steps,
+      beforeState: 1,
+      argumentsIn: (state) => [state, setting.constants],
+    };
     this.options = options;
     this.setting = setting;
     const calls = (): readonly unknown[] =>
@@ -65,7 +77,7 @@ export class Reducer implements System {
 
       // The reducer still gets the new object, because code can tell it from an equal one.
       const earlier = this.firstAt[position];
-      if (earlier !== undefined && hasSameFields(earlier.event, event))
+      if (earlier !== undefined && isSameEvent(earlier.event, event))
         return this.inputOf(event, earlier);
 
       const input = this.inputOf(event, undefined);
@@ -76,7 +88,7 @@ export class Reducer implements System {
   }
 
   private inputOf(event: unknown, sameAs: Facts | undefined): Input {
-    const { handlers, steps } = this.options;
+    const { handlers } = this.options;
     const type = typeOf(event, 'event');
     if (handlers !== undefined && !Object.hasOwn(handlers, type))
       throw this.setting.misfit(
@@ -102,9 +114,9 @@ export class Reducer implements System {
       event,
       kind: type,
       text,
-      steps: steps?.(event),
-      // `steps` may read more than the fields, such as a getter.
-      sameAs: steps === undefined ? sameAs : undefined,
+      owner: this.owner,
+      sameAs,
+      fixed: undefined,
     };
     input.type = type;
     input[FACTS] = facts;
@@ -130,14 +142,4 @@ export class Reducer implements System {
   repeat(state: unknown, input: Input, wrap: (x: unknown) => unknown): void {
     this.call(wrap(state), input, wrap(input[FACTS].event));
   }
-}
-
-function hasSameFields(a: unknown, b: unknown): boolean {
-  if (!isObject(a) || !isObject(b)) return a === b;
-  const names = Object.keys(a);
-  return (
-    a.type === b.type &&
-    names.length === Object.keys(b).length &&
-    names.every((name) => Object.hasOwn(b, name) && a[name] === b[name])
-  );
 }

@@ -1,12 +1,13 @@
 /** What the code of a pure binding gets from one model, as plain values. */
 import {
   type ActionLabel,
+  Analysis,
   constantValue,
   initialStatesOf,
   type Program,
 } from '../../checker/index.ts';
-import { once, uniqueBy } from '../../support/index.ts';
-import { callerLabels, handlerLabels, isOverEmptySet } from '../adapters/model/names.ts';
+import { getOrCompute, once, uniqueBy } from '../../support/index.ts';
+import { callerLabels, calls, handlerLabels, isOverEmptySet } from '../adapters/model/names.ts';
 import { Values } from '../adapters/values/values.ts';
 import { stepKey } from '../compare/labels.ts';
 import { BindingError } from '../compare/misfit.ts';
@@ -23,6 +24,7 @@ export class Setting {
   /** The names of the actions that have a handler. */
   readonly handled: readonly string[];
   private readonly values: Values;
+  private readonly unusedActions: Map<string, boolean> = new Map();
 
   /**
    * @param onDefinition receives the name of each definition that the binding reads
@@ -97,6 +99,21 @@ export class Setting {
         parameters.map((one) => [fieldName(one.name), this.values.toJson(one.value)]),
       ),
     }));
+  }
+
+  /** True for an action that only another model of the binding can have in its Next. */
+  isUnusedAction(name: string): boolean {
+    const { model, instances } = this.program;
+    const op = model.module.lookup(name);
+    return getOrCompute(
+      this.unusedActions,
+      name,
+      () =>
+        op?.k === 'op' &&
+        op.body !== undefined &&
+        new Analysis(model).hasPrime(op.body) &&
+        !calls(instances, name),
+    );
   }
 
   misfit(option: string, text: string): BindingError {

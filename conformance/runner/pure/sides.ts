@@ -1,6 +1,6 @@
 /**
- * The two sides of a pure binding. The binding says only what the variables are, so each step of
- * the code is explained from the states before and after it.
+ * The two sides of a pure binding. The binding says what the variables are, and what each own event
+ * means. All other steps are inferred from the states before and after a step of the code.
  *
  * Invariant: a successor's values are those of a state that the specification reaches by the steps
  * of its claim, and they equal what `read` returns. Any other successor has `NO_SUCH_STEP`.
@@ -23,15 +23,21 @@ import { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { type Mismatch, Sides } from '../compare/sides.ts';
 import type { SpecEdge, SpecNode } from '../compare/spec-graph.ts';
 import type { Unchecked } from '../notes/notes.ts';
+import { Actions } from './actions.ts';
 import { isSameKey } from './canonical.ts';
 import { InferringCheck } from './check.ts';
 import { describeMismatch } from './describe.ts';
+import { kindOf } from './events.ts';
 import { Experience } from './experience.ts';
 import { Explainer, type Explanation, isAt, type Target } from './explainer.ts';
-import { isOfNode } from './guesses.ts';
 import type { Inferring, Taken } from './inferring.ts';
+import { type Meaning, Meanings, readsState } from './meanings.ts';
+import { Offers } from './offers.ts';
+import { isScalar, Patterns } from './patterns.ts';
+import { Proposals } from './proposals.ts';
 import type { Setting } from './setting.ts';
-import { type Cause, FACTS, type Input, isObject, type System, typeOf } from './system.ts';
+import { type Cause, FACTS, type Input, isObject, type System } from './system.ts';
+import { Unmapped } from './unmapped.ts';
 import { Variables } from './variables.ts';
 
 /** The whole state of the specification is one part. */
@@ -53,8 +59,18 @@ interface Reading extends CodeKey {
   readonly version: number;
 }
 
+/** An input with its meaning in the present state. */
+interface Call {
+  readonly input: Input;
+  readonly meaning: Meaning;
+}
+
 export class InferringSides extends Sides<unknown, Input> implements Inferring {
   readonly explainer: Explainer;
+  readonly meanings: Meanings;
+  readonly patterns: Patterns;
+  readonly unmapped: Unmapped;
+  readonly offers: Offers | undefined;
   readonly system: System;
   readonly experience: Experience;
   isStepLeft = false;
@@ -81,8 +97,16 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     this.setting = setting;
     this.system = system;
     this.plain = new Variables(setting, system, omit);
-    this.explainer = new Explainer(this.graph, this);
-    this.experience = new Experience(setting.handled);
+    const { heap } = setting.program.model;
+    const actions = new Actions(this, this.witnesses);
+    this.patterns = new Patterns(this, actions);
+    this.unmapped = new Unmapped(new Proposals(heap, actions), binding.accept?.field);
+    this.meanings = new Meanings(setting, actions, this.patterns, (...seen) =>
+      this.unmapped.noteEvent(...seen),
+    );
+    this.offers = system.listsByState ? new Offers(this) : undefined;
+    this.explainer = new Explainer(this.graph, heap, this.patterns);
+    this.experience = new Experience(this, setting.handled);
   }
 
   override get actionTypes(): readonly string[] {
@@ -106,50 +130,48 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     this.purity.verify(from);
   }
 
-  /** Unless an event names exactly one step, it has no label until it has been taken. */
-  override labelFor(input: Input): Label {
-    const { patterns, isCall } = this.explainer.demandsOf(input[FACTS]);
-    const [pattern = []] = isCall && patterns.length === 1 ? patterns : [];
-    const labels = [...pattern];
-    // A restart names no parameter.
-    const own = labels.length > 1 ? labels.filter((one) => isOfNode(this, one, input)) : labels;
-    return own.length === 1 ? this.claimOf(own) : UNEXPLAINED;
+  /** Unless an event means exactly one step, it has no label until it has been taken. */
+  override labelFor(input: Input, from: unknown): Label {
+    const { patterns } = this.meanings.of(input[FACTS], from);
+    const [pattern] = patterns;
+    const isOne = patterns.length === 1 && pattern?.labels.length === 1 && !pattern.action?.isInner;
+    return isOne ? this.claimOf(pattern.labels) : UNEXPLAINED;
   }
 
+  /** An event that says no more than its step is written like it. */
   override actionText(input: Input): string {
-    const { node, event, text } = input[FACTS];
-    const { label, text: step } = node === undefined ? this.labelFor(input) : UNEXPLAINED;
-    // An event that says no more than its step is written like it.
-    const fields = isObject(event) ? Object.keys(event).length - 1 : undefined;
-    return fields !== undefined && fields === this.action(label)?.parameters.length ? step : text();
+    const facts = input[FACTS];
+    const { node, event, text } = facts;
+    if (node !== undefined || !isObject(event) || readsState(facts)) return text();
+
+    const { label, text: step } = this.labelFor(input, undefined);
+    const { name, parameters = [] } = this.action(label) ?? {};
+    const isAlike = name === kindOf(event) && parameters.length === Object.keys(event).length - 1;
+    return isAlike ? step : text();
   }
 
-  /** Only an event that names its step must also name the step's choices. */
-  override callOf({ [FACTS]: facts }: Input): Input | undefined {
-    const { steps, event } = facts;
-    if (!this.explainer.demandsOf(facts).isCall) return undefined;
-    return typedAs(steps?.[0] ?? (isObject(event) ? event : { type: typeOf(event, 'event') }));
+  /** The calls whose choices the explainer has not matched. */
+  override callOf(successor: CodeSuccessor<unknown, Input>): Input | undefined {
+    const { meaning, claim } = typedAs<Taken>(successor);
+    const { call, patterns, isOwn } = meaning;
+    const isMatched =
+      patterns[0]?.action?.isLabel !== true ||
+      (isOwn && claim.steps.length > 1 && patterns.every(({ choices }) => choices.every(isScalar)));
+    return isMatched ? undefined : typedAs(call);
   }
 
   override unchecked(): readonly Unchecked[] {
-    const { followers, asked } = this.experience;
+    const { followers, asked, ambiguities } = this.experience;
     // A search may meet an action's own event only after the last step that it follows.
     for (const name of followers) if (asked.has(name)) this.departures.note('unasked', name);
-    for (const [name, text] of this.experience.ambiguities)
-      this.departures.note('unasked', name, text);
-    return super.unchecked();
+    for (const { name, text } of ambiguities) this.departures.note('unasked', name, text);
+    return [...this.unmapped.gaps(), ...(this.offers?.gaps() ?? []), ...super.unchecked()];
   }
 
   override inferred(): InferredSummary {
-    const { taken, isOneToOne, isGuessed, meanings } = this.experience;
+    const { taken, isOneToOne, isGuessed } = this.experience;
     const hasDeparted = this.departures.unchecked().length > 0;
-    return {
-      taken,
-      isGuessed,
-      meanings,
-      isOneToOne: isOneToOne && !hasDeparted,
-      omitted: this.plain.omit,
-    };
+    return { taken, isGuessed, isOneToOne: isOneToOne && !hasDeparted, omitted: this.plain.omit };
   }
 
   override described(
@@ -237,8 +259,9 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     const node = graph.nodeOf(from);
     const covered = new Set<number>();
     const take = (input: Input): void => {
-      this.experience.noteOffered(input[FACTS]);
-      const taken = this.tried(from, node, input, out.length, mismatches);
+      const meaning = this.meanings.of(input[FACTS], from.state);
+      this.experience.noteOffered(input[FACTS], meaning);
+      const taken = this.tried(from, node, { input, meaning }, out.length, mismatches);
       const covers = taken?.explanation?.covers ?? [];
       if (input[FACTS].cause === 'overtaking') {
         // The specification may show two messages alike that the code tells apart.
@@ -264,16 +287,17 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
   private tried(
     from: Pair<unknown>,
     node: SpecNode,
-    input: Input,
+    call: Call,
     index: number,
     mismatches: Mismatch<unknown, Input>[],
   ): Taken | undefined {
+    const { input } = call;
     try {
       const state = this.purity.next(from, input);
       if (state === undefined) return undefined;
-      if (state === from.state) return this.wrongIdleStep(from, node, input, index);
+      if (state === from.state) return this.wrongIdleStep(from, node, call, index);
       const key = this.hash.moved(from.state, from, state);
-      return isSameKey(key, from) ? undefined : this.successor(node, input, state, key, index);
+      return isSameKey(key, from) ? undefined : this.successor(node, call, state, key, index);
     } catch (error) {
       // These point to the binding or the specification, and not to the code.
       if (error instanceof LayoutMismatch || error instanceof TlaError) throw error;
@@ -292,15 +316,15 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
   private wrongIdleStep(
     from: Pair<unknown>,
     node: SpecNode,
-    input: Input,
+    call: Call,
     index: number,
   ): Taken | undefined {
-    const { patterns, isCall } = this.explainer.demandsOf(input[FACTS]);
+    const [pattern] = call.meaning.patterns;
     const isIdle = ({ label, to }: SpecEdge): boolean =>
-      isSameState(to, node) && patterns[0]?.has(label) === true;
-    if (!isCall || this.graph.stepsFrom(node).some(isIdle)) return undefined;
+      isSameState(to, node) && pattern?.labels.includes(label) === true;
+    if (pattern === undefined || this.graph.stepsFrom(node).some(isIdle)) return undefined;
     return new InferredSuccessor(
-      input,
+      call,
       UNEXPLAINED,
       from.state,
       partOf(node),
@@ -312,13 +336,13 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
 
   private successor(
     from: SpecNode,
-    input: Input,
+    call: Call,
     state: unknown,
     key: CodeKey,
     index: number,
   ): Taken | undefined {
-    const { cause } = input[FACTS];
-    const explanation = this.explained(from, input, state, key);
+    const { cause } = call.input[FACTS];
+    const explanation = this.explained(from, call, state, key);
     const isOptional = cause !== 'event' && cause !== 'message';
     const isVoid =
       explanation === undefined || (cause === 'fault' && explanation.steps.length === 0);
@@ -332,36 +356,45 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
       explanation === undefined
         ? UNEXPLAINED
         : this.claimOf(explanation.steps.map(({ label }) => label));
-    return new InferredSuccessor(input, claim, state, partOf(to), key, index, explanation);
+    return new InferredSuccessor(call, claim, state, partOf(to), key, index, explanation);
   }
 
   private explained(
     from: SpecNode,
-    input: Input,
+    call: Call,
     state: unknown,
     key: CodeKey,
   ): Explanation | undefined {
-    const { explainer, plain, graph } = this;
-    const facts = input[FACTS];
-    const demands = explainer.demandsOf(facts);
-
-    let found = explainer.single(from, this.targetOf(state, key), demands);
+    const { plain, graph } = this;
+    let found = this.single(from, this.targetOf(state, key), call.meaning);
     if (found === undefined) {
       for (const { to } of graph.stepsFrom(from)) plain.learn(to.values);
-      found = explainer.single(from, this.targetOf(state, key), demands);
+      found = this.single(from, this.targetOf(state, key), call.meaning);
     }
     if (found !== undefined && found.covers.length > 1 && plain.omit.length > 0)
       this.onlyOne(found.covers.flatMap((i) => graph.stepsFrom(from)[i]?.to ?? []));
-    if (found !== undefined || !this.mayTakeSeveral(facts.cause)) return found;
+    if (found !== undefined || !this.mayTakeSeveral(call.input[FACTS].cause)) return found;
 
     // The search may show how to read a value, and must then be repeated.
     for (let tried: Target | undefined; found === undefined; ) {
       const target = this.targetOf(state, key);
       if (target.join() === tried?.join()) break;
       tried = target;
-      found = explainer.single(from, target, demands) ?? this.several(from, target, input);
+      found = this.single(from, target, call.meaning) ?? this.several(from, target, call);
     }
     return found;
+  }
+
+  /** A delivery does not count for the action of an own event that has the same effect. */
+  private single(from: SpecNode, target: Target, meaning: Meaning): Explanation | undefined {
+    const found = this.explainer.single(from, target, meaning);
+    if (found === undefined || found.covers.length < 2 || meaning.isNamed || meaning.isOwn)
+      return found;
+
+    const all = this.graph.stepsFrom(from);
+    const covers = found.covers.filter((i) => !this.experience.hasOwnEvent(all[i]?.label ?? -1));
+    const first = all[covers[0] ?? -1];
+    return first === undefined ? found : { steps: [first], further: [first], covers };
   }
 
   /** A search for several steps is slow when it fails, as it would for most optional inputs. */
@@ -371,24 +404,15 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     );
   }
 
-  private several(from: SpecNode, target: Target, input: Input): Explanation | undefined {
+  private several(from: SpecNode, target: Target, call: Call): Explanation | undefined {
     const { longer, explainer } = this;
-    const demands = explainer.demandsOf(input[FACTS]);
-    const patterns = demands.patterns.map((one) => [...one].join());
     // A long way round would explain almost any order.
-    const isDirect = input[FACTS].cause === 'overtaking';
-    const name = JSON.stringify([
-      from.fpA,
-      from.fpB,
-      target,
-      patterns,
-      demands.mustBeSilent,
-      isDirect,
-    ]);
+    const isDirect = call.input[FACTS].cause === 'overtaking';
+    const name = JSON.stringify([from.fpA, from.fpB, target, call.meaning.key, isDirect]);
     if (longer.has(name)) return longer.get(name);
 
     const learn = ({ values }: SpecNode): void => this.plain.learn(values);
-    const found = explainer.several(from, target, demands, isDirect ? undefined : learn);
+    const found = explainer.several(from, target, call.meaning, isDirect ? undefined : learn);
     if (longer.size >= CACHE_SIZE) longer.clear();
     longer.set(name, found);
     return found;
@@ -420,10 +444,11 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
 }
 
 class InferredSuccessor extends CodeSuccessor<unknown, Input> implements Taken {
+  readonly meaning: Meaning;
   readonly explanation: Explanation | undefined;
 
   constructor(
-    input: Input,
+    { input, meaning }: Call,
     claim: Label,
     state: unknown,
     part: PartValue,
@@ -432,6 +457,7 @@ class InferredSuccessor extends CodeSuccessor<unknown, Input> implements Taken {
     explanation: Explanation | undefined,
   ) {
     super(WHOLE, input, claim, state, [part], key, index);
+    this.meaning = meaning;
     this.explanation = explanation;
     this.matched = claim.label !== NO_SUCH_STEP && claim.label !== STUTTER;
   }

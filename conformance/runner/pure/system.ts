@@ -19,6 +19,22 @@ export interface Step {
  */
 export type Cause = 'event' | 'message' | 'discard' | 'fault' | 'overtaking';
 
+/** An entry of `steps`: the steps of an event, or a function that returns them. */
+export type Entry = readonly Step[] | ((event: unknown, ...rest: readonly unknown[]) => unknown);
+
+/** The reducer or the node that gets an event. */
+export interface Owner {
+  readonly role: string | undefined;
+  /** The node's name, if its role has a list of nodes. */
+  readonly node: string | number | undefined;
+  /** One function for all events, or an entry for each kind. */
+  readonly steps: Exclude<Entry, readonly Step[]> | Readonly<Record<string, Entry>> | undefined;
+  /** The number of arguments that an entry gets before the state. */
+  readonly beforeState: number;
+  /** An entry's arguments after the event, in a state of the whole system. */
+  argumentsIn(state: unknown): readonly unknown[];
+}
+
 export interface Facts {
   readonly cause: Cause;
   readonly node: string | undefined;
@@ -26,10 +42,12 @@ export interface Facts {
   readonly event: unknown;
   /** The same for all nodes of a role, and for all events of a type. */
   readonly kind: string;
-  /** The steps that the binding names for the event. */
-  readonly steps: readonly Step[] | undefined;
-  /** An earlier event with the same fields, which demands the same steps. */
+  /** Undefined for what the network does. */
+  readonly owner: Owner | undefined;
+  /** An earlier event with the same fields, which has the same meaning. */
   readonly sameAs?: Facts | undefined;
+  /** Its meaning, if that is the same in every state. A search asks too often for a WeakMap. */
+  fixed: { readonly reader: object; readonly meaning: object } | undefined;
   text(): string;
 }
 
@@ -44,6 +62,8 @@ export interface Input {
 export interface System extends CodeModel<unknown, Input> {
   /** True if the binding has no `read`, because the state has the specification's variables. */
   readonly readsState: boolean;
+  /** True if `events` is a function, and so may leave out an event in some states. */
+  readonly listsByState: boolean;
   /** The specification's variables, as plain values. */
   read(state: unknown): unknown;
   /**

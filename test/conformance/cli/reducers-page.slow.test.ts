@@ -127,17 +127,20 @@ test('a replay of a skeleton names the function to write', async () => {
   });
 });
 
-test("the page's election compiles and passes, also with named steps", async () => {
+test("the page's election compiles and passes, and prints its entry if that is missing", async () => {
   const folder = await projectOf(reducers, 'Election.tla');
-  folder.write({
-    'named.ts': folder.read('binding.ts').replace('events:', `${block('// in the role')}events:`),
-  });
   expect(compiled(folder.path).complaints).toEqual([]);
-  for (const file of ['binding.ts', 'named.ts'])
-    expect(await folder.run(['conform', file, '--require-coverage'])).toMatchObject({
-      code: 0,
-      out: expect.stringContaining('IDENTICAL'),
-    });
+  expect(await folder.run(['conform', '--require-coverage'])).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('IDENTICAL'),
+  });
+
+  const bare = await projectOf(reducers, 'Election.tla');
+  bare.write({ 'binding.ts': bare.read('binding.ts').replace(/ *steps: .*\n/, '') });
+  const { code, out } = await bare.run(['conform']);
+  expect(code).toBe(21);
+  const shown = blocksOf(reducers).find(({ language }) => language === 'text')?.text ?? 'none';
+  for (const part of shown.split(/^\.\.\.$/m)) expect(out).toContain(part.trim());
 });
 
 test("the page's election fails if its nodes never vote", async () => {
@@ -153,6 +156,7 @@ test.for([
   ['a missing variable', '    ready,\n', ''],
   ['a wrong shape', '({ vote }) => vote)', '({ vote }) => [vote])'],
   ['an event that the reducer does not take', "{ type: 'refuse' }", "{ type: 'decline' }"],
+  ['an entry for an event that does not exist', 'steps: { refuse', 'steps: { decline'],
   ["the other role's reducer", 'step: code.participant', 'step: code.coordinator'],
 ] as const)('%s in the binding of nodes is a compile error', async ([, from, to]) => {
   const folder = await example();

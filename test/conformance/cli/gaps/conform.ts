@@ -43,7 +43,7 @@ export const binding = anyBinding({
   };
 }
 
-function reducer(step: string, events = "['up']"): Record<string, string> {
+function reducer(step: string, events = "['Add']"): Record<string, string> {
   return {
     'binding.mjs': `import { pureBinding } from 'lockstep-consensus/conformance';
 export const binding = pureBinding({
@@ -127,17 +127,24 @@ export const OF_CONFORM: readonly GapExample[] = [
     [
       ['declined', specification(`${ADD}\nNext == Add`), 'Math.max(x, 1)'],
       ['narrowed', CHOOSES, '(x < 2 ? x + 1 : x)'],
-      [
-        'unasked',
-        specification(`${ADD}\nNext == Add`),
-        "(event === 'up' ? 2 : Math.min(2, x + 1))",
-        "['Add', 'up']",
-      ],
+      ['unasked', specification(`${ADD}\nNext == Add`), '2'],
     ] as const
-  ).map(([kind, spec, step, events]) => ({
-    ...example(kind, 'in a reducer', { ...spec, ...reducer(step, events) }),
+  ).map(([kind, spec, step]) => ({
+    ...example(kind, 'in a reducer', { ...spec, ...reducer(step) }),
     isDifference: true as const,
   })),
+  ...(
+    [
+      ['unnamed', "['up']"],
+      ['field', "[{ type: 'Add', at: 7 }]"],
+      ['guard', "(x) => (x < 2 ? ['Add'] : [])"],
+    ] as const
+  ).map(([kind, events]) =>
+    example(kind, 'in a reducer', {
+      ...specification(`${ADD}\nNext == Add`),
+      ...reducer('Math.min(2, x + 1)', events),
+    }),
+  ),
   example('unawaited', 'for a real timer', {
     ...specification(`${ADD}\nNext == Add`),
     ...live(

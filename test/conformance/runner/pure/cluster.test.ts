@@ -61,7 +61,7 @@ Next == Send \/ Take`,
       roles: () => ({
         sent: role('a', {
           init: () => 0,
-          events: ['send'],
+          events: ['Send'],
           step: (n, _: string) =>
             n < 3 ? { state: n + 1, messages: [{ to: 'b', n: n + 1 }] } : undefined,
         }),
@@ -131,6 +131,7 @@ Next == Ask \/ Win \/ Forget \/ \E v \in Voter : Vote(v)`,
     init: (): Candidate => ({ votes: [], won: false }),
     events: [{ type: 'timeout' }],
     restart: (): Candidate => ({ votes: [], won: false }),
+    steps: { timeout: [{ type: 'Ask' }], Restart: [{ type: 'Forget' }] },
     step(s: Candidate, { type, by }: Message) {
       if (type === 'timeout') return { state: s, messages: [{ type: 'ask' }] };
       if (type !== 'yes' || s.won || (s.votes.includes(by) && !countsTwice)) return undefined;
@@ -175,7 +176,11 @@ Next == Ask \/ Win \/ Forget \/ \E v \in Voter : Vote(v)`,
 
   test('fails if a restart keeps what the specification forgets, or forgets a vote', async () => {
     const keeping = { ...candidate(), restart: (s: Candidate) => s };
-    const forgetting = { ...voter, restart: (_: object, id: string) => voter.init(id) };
+    const forgetting = {
+      ...voter,
+      restart: (_: object, id: string) => voter.init(id),
+      steps: { Restart: [] },
+    };
     expect((await election(keeping)).claim).toMatch(/^DIVERGENT The specification takes Forget/);
     expect((await election(candidate(), forgetting)).claim).toMatch(/^DIVERGENT.*v1 restarts/);
   });
@@ -232,7 +237,7 @@ Next == Send \/ Take ${faults}`,
       roles: () => ({
         a: role('a', {
           init: () => 0,
-          events: ['send'],
+          events: ['Send'],
           step: (n, _) => (n < 3 ? send(n) : undefined),
         }),
         b: role('b', { init: () => 0, step: (_, { n }: Message) => ({ state: n }) }),

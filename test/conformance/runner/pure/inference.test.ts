@@ -1,6 +1,6 @@
-/** A pure binding names no steps, and Lockstep finds them from the states. */
+/** Lockstep infers the steps that follow an event's own step from the states. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Explainer } from '../../../../conformance/runner/pure/explainer.ts';
+import { Patterns } from '../../../../conformance/runner/pure/patterns.ts';
 import { module, project } from '../adapters/support.ts';
 import {
   type Answer,
@@ -17,27 +17,28 @@ import {
 const folder = project();
 folder.write({ ...LOCK, ...SHIP });
 
-describe('a reducer whose events name no action', () => {
+describe('a reducer whose events have names of their own', () => {
   const reducer = (step: (s: Lock, kind: string, c: string) => Lock | undefined, more = {}) => ({
     spec: 'Lock.tla',
     init: lock().init,
     events: ['lock', 'unlock'].flatMap((kind) => ['c1', 'c2', 'c3'].map((c) => ({ kind, c }))),
     step: (s: Lock, { kind, c }: { kind: string; c: string }) => step(s, kind, c),
+    steps: ({ kind, c }: { kind: string; c: string }) => [
+      { type: kind === 'lock' ? 'Acquire' : 'Release', c },
+    ],
     ...more,
   });
   const right = (s: Lock, kind: string, c: string) => (kind === 'lock' ? acquire : release)(s, c);
 
-  test('states the action that it has found for each event', async () => {
-    const { claim, result } = await check(folder, reducer(right));
+  test('is identical, and assumes nothing about its events', async () => {
+    const { claim } = await check(folder, reducer(right));
     expect(claim).toMatch(/^IDENTICAL/);
-    expect(result.inferred?.meanings).toEqual(['lock takes Acquire', 'unlock takes Release']);
+    expect(claim).not.toContain('may stand for any step');
   });
 
-  test('is incomplete if one event also does the job of the other', async () => {
+  test('fails if one event also does the job of the other', async () => {
     const toggles = reducer((s, kind, c) => release(s, c) ?? right(s, kind, c));
-    expect((await check(folder, toggles)).claim).toMatch(
-      /^INCOMPLETE.*lock is meant to take Release/,
-    );
+    expect((await check(folder, toggles)).claim).toMatch(/^DIVERGENT The code takes Acquire\(c1\)/);
   });
 
   test('may take two steps at once, unless the relation is identical', async () => {
@@ -74,11 +75,12 @@ describe('a reducer whose events are new objects in each state', () => {
   const all = ['c1', 'c2', 'c3'];
 
   test('has the steps of equal events looked up once', async () => {
-    const lookUp = vi.spyOn(Explainer.prototype, 'demandsOf');
+    const lookUp = vi.spyOn(Patterns.prototype, 'of');
     onTestFinished(() => lookUp.mockRestore());
     const steady = reducer(() => all);
     expect((await check(folder, steady)).claim).toMatch(/^IDENTICAL/);
-    expect(new Set(lookUp.mock.results.map(({ value }) => value)).size).toBe(6);
+    // Each action is also looked up once without its argument, to see that the field is mapped.
+    expect(lookUp).toHaveBeenCalledTimes(6 + 2);
   });
 
   test('is held to the event that it gets, even if the list changes its order', async () => {
@@ -137,24 +139,25 @@ describe('a function for each action', () => {
       check(folder, {
         spec: 'Jobs.tla',
         init: () => ({ q: [1, 2] }),
-        events: ({ q }: { q: number[] }) => q.map((job) => ({ type: 'Cancel', [field]: job })),
+        events: () => [1, 2].map((job) => ({ type: 'Cancel', [field]: job })),
         handlers: {
-          Cancel: ({ q }: { q: number[] }, call: Record<string, number>) => ({
-            q: q.filter((job) => job !== cancelled(call[field] ?? 0, q)),
-          }),
+          Cancel({ q }: { q: number[] }, { [field]: wanted = 0 }: Record<string, number>) {
+            if (!q.includes(wanted)) return undefined;
+            return { q: q.filter((job) => job !== cancelled(wanted, q)) };
+          },
         },
       });
     const swapped = (job: number, q: number[]) => (q.length === 2 ? 3 - job : job);
     expect((await jobs('job', (job) => job)).claim).toMatch(/^IDENTICAL/);
     expect((await jobs('job', swapped)).claim).toMatch(/^DIVERGENT.*for another job/);
-    expect((await jobs('id', swapped)).gaps).toEqual(['unmatched Cancel']);
+    expect((await jobs('id', swapped)).gaps).toEqual(['unnamed Cancel', 'unmatched Cancel']);
   });
 });
 
 describe('a reducer whose event takes several steps', () => {
-  test('refines the specification in every state, with the assumption stated', async () => {
+  test('refines the specification in every state', async () => {
     const { claim, result } = await check(folder, ship());
-    expect(claim).toMatch(/^REFINES Checked every.*may stand for any step/);
+    expect(claim).toMatch(/^REFINES Checked every/);
     expect(result.sequences?.map(({ steps }) => steps.join(' '))).toEqual(
       expect.arrayContaining(['Decline Cancel', 'Reserve ShipIt']),
     );
@@ -168,26 +171,27 @@ describe('a reducer whose event takes several steps', () => {
     expect(claim).toMatch(/^DIVERGENT.*handles \{site: a, yes: true\}/);
   });
 
-  test('fails if it swaps two events, once `steps` names them', async () => {
+  test('fails if it swaps two events', async () => {
     const correct = ship();
     const swapped = {
       ...correct,
       step: (s: Parameters<typeof correct.step>[0], { site, yes }: Answer) =>
         correct.step(s, { site, yes: !yes }),
     };
-    const steps = ({ site, yes }: Answer) => [{ type: yes ? 'Reserve' : 'Decline', s: site }];
-    expect((await check(folder, swapped)).verdict).toBe('identical');
-    expect((await check(folder, { ...swapped, steps })).verdict).toBe('divergent');
-    expect((await check(folder, { ...correct, steps })).claim).toMatch(/^REFINES/);
+    expect((await check(folder, swapped)).verdict).toBe('divergent');
   });
 
   test('fails if a field of the event contradicts the parameter of that name', async () => {
     const correct = ship();
     const withSite = (siteOf: (s: string) => string) => ({
       ...correct,
-      events: correct.events.map(({ site, yes }) => ({ s: site, yes })),
-      step: (state: Parameters<typeof correct.step>[0], { s, yes }: { s: string; yes: boolean }) =>
-        correct.step(state, { site: siteOf(s), yes }),
+      events: correct.events.map(({ site, yes }) => ({
+        type: yes ? 'Reserve' : 'Decline',
+        s: site,
+      })),
+      steps: undefined,
+      step: (state: Parameters<typeof correct.step>[0], { type, s }: { type: string; s: string }) =>
+        correct.step(state, { site: siteOf(s), yes: type === 'Reserve' }),
     });
     const other = (s: string) => (s === 'a' ? 'b' : 'a');
     expect((await check(folder, withSite(String))).verdict).toBe('identical');
@@ -200,9 +204,9 @@ describe('an event that counts twice', () => {
     check(folder, {
       spec: 'Counter.tla',
       init: () => ({ x: 0 }),
-      events: ['up', 'clear'],
+      events: ['Add', 'Reset'],
       step: ({ x }: { x: number }, event: string) =>
-        event === 'up' ? { x: Math.min(3, x + 2) } : { x: x === 3 ? 0 : x },
+        event === 'Add' ? { x: Math.min(3, x + 2) } : { x: x === 3 ? 0 : x },
       accept,
     });
 
@@ -229,7 +233,7 @@ Next == Begin \/ Work \/ End`,
     ),
   );
   const step = (s: { n: number }) => (s.n < 2 ? { ...s, n: s.n + 1 } : s);
-  const options = { spec: 'Loop.tla', init: () => ({ pc: 'a', n: 0 }), events: ['go'], step };
+  const options = { spec: 'Loop.tla', init: () => ({ pc: 'a', n: 0 }), events: ['Begin'], step };
   expect((await check(folder, options)).result.sequences).toEqual([
     { steps: ['Begin', 'Work', 'End'], count: 2 },
   ]);

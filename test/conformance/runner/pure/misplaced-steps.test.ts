@@ -28,10 +28,7 @@ const restart = (s: Sender): Sender => ({ ...s, acked: 0 });
 
 function run(
   step: (s: Sender, event: Event) => Result,
-  {
-    steps = () => undefined,
-    next = 'Receive',
-  }: { steps?: (event: Event) => { type: string }[] | undefined; next?: string },
+  { steps = {}, next = 'Receive' }: { steps?: object; next?: string } = {},
 ) {
   folder.write(
     module(
@@ -47,7 +44,13 @@ Next == Write \/ Restart \/ ${next}`,
     ),
   );
   const events = [{ type: 'write' }, { type: 'tick' }];
-  const code = { init: () => ({ sent: 0, acked: 0 }), step, events, restart, steps };
+  const code = {
+    init: () => ({ sent: 0, acked: 0 }),
+    step,
+    events,
+    restart,
+    steps: { write: [{ type: 'Write' }], tick: [], ...steps },
+  };
   return check(folder, {
     spec: 'Acks.tla',
     roles: () => ({ sender: role('s', code) }),
@@ -58,38 +61,39 @@ Next == Write \/ Restart \/ ${next}`,
   });
 }
 
-const tickWrites = (s: Sender, e: Event): Result =>
-  correct(s, e.type === 'tick' ? { type: 'write' } : e);
-const silentTick = (e: Event): [] | undefined => (e.type === 'tick' ? [] : undefined);
+const ackRestarts = (s: Sender, e: Event): Result =>
+  (e.n ?? s.acked) < s.acked ? { state: restart(s) } : correct(s, e);
 
-test('correct code passes, also if an event must be silent', async () => {
-  expect((await run(correct, {})).claim).toMatch(/^IDENTICAL/);
-  expect((await run(correct, { steps: silentTick })).claim).toMatch(/^IDENTICAL/);
+test('correct code passes, with an event that must be silent', async () => {
+  expect((await run(correct)).claim).toMatch(/^IDENTICAL.*a message that `steps` does not name/);
 });
 
-test.for<[string, (s: Sender, e: Event) => Result]>([
-  [
-    'ack is meant to take Restart',
-    (s, e) => ((e.n ?? s.acked) < s.acked ? { state: restart(s) } : correct(s, e)),
-  ],
-  [
-    'tick is meant to take Restart',
-    (s, e) => (e.type === 'tick' ? { state: restart(s) } : correct(s, e)),
-  ],
-  ['tick is meant to take Write', tickWrites],
-])('the check is incomplete, and asks whether %s', async ([text, step]) => {
-  expect((await run(step, {})).claim).toMatch(new RegExp(`^INCOMPLETE.*${text}`));
+test('the check is incomplete if a message takes the step of an own event', async () => {
+  expect((await run(ackRestarts)).claim).toMatch(/^INCOMPLETE.*ack is meant to take Restart/);
 });
 
-test('an event with an empty list of steps fails if it changes a variable', async () => {
-  expect((await run(tickWrites, { steps: silentTick })).claim).toMatch(
-    /^DIVERGENT.*allows no step/,
-  );
+test.for(['Receive', '\\E m \\in msgs : Record(m)'])(
+  'an entry decides that question, below %s',
+  async (next) => {
+    const steps = { ack: ({ n }: Event) => [{ type: 'Record', m: n }] };
+    expect((await run(correct, { steps, next })).claim).toMatch(/^IDENTICAL/);
+    expect((await run(ackRestarts, { steps, next })).verdict).toBe('divergent');
+  },
+);
+
+test.for<[string, (s: Sender) => Result]>([
+  ['Restart', (s) => ({ state: restart(s) })],
+  ['Write', (s) => correct(s, { type: 'write' })],
+])('an event with an empty list of steps fails if it takes %s', async ([name, tick]) => {
+  const { claim, details } = await run((s, e) => (e.type === 'tick' ? tick(s) : correct(s, e)));
+  expect(claim).toMatch(/^DIVERGENT.*allows no step/);
+  expect(details).toContain(`this has the effect of ${name}.`);
 });
 
-test('naming a definition whose steps have another name is an error of the binding', async () => {
-  const steps = (e: Event) => (e.type === 'ack' ? [{ type: 'Record' }] : undefined);
-  await expect(run(correct, { steps, next: '\\E m \\in msgs : Record(m)' })).rejects.toThrow(
+test('naming a part of an action is an error of the binding', async () => {
+  const steps = { ack: [{ type: 'Record' }] };
+  const next = 'LET Any == sent > 0 /\\ \\E m \\in msgs : Record(m) IN Any';
+  await expect(run(correct, { steps, next })).rejects.toThrow(
     'steps names Record, but its steps are called Next',
   );
 });

@@ -58,6 +58,7 @@ describe('silent steps', () => {
     spec: 'Door.tla',
     init: () => 0,
     events: ['knock'],
+    steps: { knock: [{ type: 'Open' }] },
     step: (knocks: number) => Math.min(most, knocks + 1),
     read: (knocks: number) => ({ open: knocks >= needed }),
   });

@@ -1,5 +1,7 @@
 /** Small specifications and reducers for the tests of `pureBinding`. */
+import { runInThisContext } from 'node:vm';
 import { pureBinding } from '../../../../conformance/index.ts';
+import { acceptingLines } from '../../../../conformance/runner/index.ts';
 import type { Search } from '../../../../conformance/workflows/conform/model-report.ts';
 import type { Folder } from '../../cli/support.ts';
 import { conform, module } from '../adapters/support.ts';
@@ -79,6 +81,7 @@ export function ship(
     spec: 'Ship.tla',
     init: () => ({ answer: { a: 'none', b: 'none' }, order: 'open' }),
     events: ['a', 'b'].flatMap((site) => [true, false].map((yes) => ({ site, yes }))),
+    steps: ({ site, yes }: Answer) => [{ type: yes ? 'Reserve' : 'Decline', s: site }],
     step(s: { answer: Answers; order: string }, { site, yes }: Answer) {
       if (s.answer[site] !== 'none') return s;
       const answer = { ...s.answer, [site]: yes ? 'yes' : 'no' };
@@ -92,6 +95,13 @@ export function ship(
 /** The tests also pass options that the types forbid. */
 export function bind(options: object) {
   return Reflect.apply(pureBinding, undefined, [options]);
+}
+
+/** The options with the table and the acceptances that a check has printed. */
+export function advised(options: object, { result }: Awaited<ReturnType<typeof check>>): object {
+  const open = (result.gaps ?? []).filter(({ isAccepted }) => !isAccepted);
+  const lines = acceptingLines(open).flatMap((place) => place.lines);
+  return { ...options, ...runInThisContext(`({\n${lines.join('\n')}\n})`) };
 }
 
 export function check(folder: Folder, options: object, task?: Search) {

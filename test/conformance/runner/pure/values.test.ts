@@ -22,7 +22,7 @@ Next == Begin \/ Set`,
     'Value.tla': files['Value.tla']?.replace('Integers', 'TLC, Integers') ?? '',
   });
   const read = (n: number) => ({ n, v: n === 0 ? [] : [value] });
-  const options = { spec: 'Value.tla', init: () => 0, events: ['go'], step: () => 2, read };
+  const options = { spec: 'Value.tla', init: () => 0, events: ['Begin'], step: () => 2, read };
   return (await check(folder, options)).verdict;
 }
 

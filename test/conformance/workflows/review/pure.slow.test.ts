@@ -20,7 +20,8 @@ export function reduce({ x }, { type }) {
 }`;
 
 const HANDLERS = 'handlers: { Raise: (s) => raise(s), Drop: (s) => (s.x > 0 ? { x: 0 } : s) }';
-const REDUCER = "step: reduce, events: [{ type: 'tick' }, { type: 'clear' }]";
+const REDUCER = `step: reduce, events: [{ type: 'tick' }, { type: 'clear' }],
+  steps: { tick: [{ type: 'Raise' }], clear: [{ type: 'Drop' }] }`;
 
 async function review(options: string, ...edits: readonly Edit[]): Promise<string> {
   const project = new Dial({

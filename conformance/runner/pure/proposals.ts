@@ -1,0 +1,324 @@
+/**
+ * Proposes the entry in `steps` for a kind of event. A proposal is only advice, and no verdict
+ * depends on it.
+ *
+ * The evidence is what the code has done, and the code may be wrong. So an entry never lists all
+ * that an event did. It has one action, names count for more than effects, and a comment says where
+ * the code disagrees. A bug then shows as a difference once the entry is in the binding.
+ *
+ * Tests: test/conformance/runner/pure/proposals.test.ts and renaming.test.ts.
+ */
+import type { Heap } from '../../checker/index.ts';
+import { attempt, groupBy, listOf, once, sumOf, uniqueBy } from '../../support/index.ts';
+import type { SpecState } from '../compare/collector.ts';
+import { fits } from '../compare/matcher.ts';
+import type { SpecEdge } from '../compare/spec-graph.ts';
+import { toJson } from '../compare/to-json.ts';
+import { fieldName } from '../compare/witnesses.ts';
+import { quoted } from '../notes/gaps.ts';
+import type { Action, Actions } from './actions.ts';
+import { type Field, fieldsOf, nameOfField, UNTAGGED } from './events.ts';
+
+/** One event of one node. */
+export interface Sample {
+  readonly event: unknown;
+  readonly node: string | number | undefined;
+  /** The action that its name or its entry gives it. */
+  readonly named: string | undefined;
+  /** For each time that it changed a variable, the steps that may stand for that. */
+  readonly effects: (readonly (readonly [from: SpecState, step: SpecEdge])[])[];
+}
+
+export interface Proposal {
+  readonly lines: readonly string[];
+  /** The names of the fields that the entry uses, and of those that it leaves out. */
+  readonly used: readonly string[];
+  readonly left: readonly string[];
+}
+
+/** A sample with the names of the actions that may stand for each of its effects. */
+interface Seen extends Sample {
+  readonly fields: readonly Field[];
+  readonly actions: readonly (readonly string[])[];
+}
+
+/** A field of the events, or the node, which may be the value of a parameter. */
+interface Source {
+  /** Undefined for the node. */
+  readonly field: Field | undefined;
+  readonly code: string;
+  valueIn(seen: Seen): unknown;
+}
+
+/** The events that satisfy some conditions, and the step that they mean. */
+interface Branch {
+  readonly conditions: readonly string[];
+  readonly steps: string;
+  readonly used: readonly Source[];
+  readonly left: readonly Source[];
+  readonly doubts: readonly string[];
+}
+
+const NODE: Source = { field: undefined, code: 'id', valueIn: ({ node }) => node };
+
+/** A field with more values than this is an argument, and tells no kinds of events apart. */
+const MAX_BRANCHES = 20;
+
+export class Proposals {
+  private readonly heap: Heap;
+  private readonly actions: Actions;
+
+  constructor(heap: Heap, actions: Actions) {
+    this.heap = heap;
+    this.actions = actions;
+  }
+
+  /** @param ignored the fields that the binding accepts */
+  of(kind: string, samples: readonly Sample[], ignored: readonly string[]): Proposal {
+    const nameOf = (field: Field): string => nameOfField(kind, field);
+    const seen = samples.map((sample) => ({
+      ...sample,
+      fields: fieldsOf(sample.event).filter((field) => !ignored.includes(nameOf(field))),
+      actions: this.actionsIn(sample),
+    }));
+    const branches = this.branchesOf(seen, kind === UNTAGGED ? '' : kind, []);
+    const names = (sources: readonly Source[]): readonly string[] => [
+      ...new Set(sources.flatMap(({ field }) => (field === undefined ? [] : nameOf(field)))),
+    ];
+    return {
+      lines: entryLines(kind, branches),
+      used: names(branches.flatMap(({ used }) => used)),
+      left: names(branches.flatMap(({ left }) => left)),
+    };
+  }
+
+  private actionsIn({ named, effects }: Sample): Seen['actions'] {
+    if (named !== undefined) return [[named]];
+    return effects.map((steps) => [
+      ...new Set(steps.flatMap(([from, step]) => this.actions.namesOf(from, step))),
+    ]);
+  }
+
+  /**
+   * Splits the events by a field that chooses the action, as in `{ site, yes }`.
+   * @param name what the events are called
+   * @param deciders the fields that have split them already
+   */
+  private branchesOf(
+    seen: readonly Seen[],
+    name: string,
+    deciders: readonly Source[],
+  ): readonly Branch[] {
+    const sources = sourcesIn(seen).filter(({ code }) => deciders.every((d) => d.code !== code));
+    const isNamed = seen.every(({ named }) => named !== undefined);
+    const alike = isNamed ? [] : this.namedLike(name);
+    const decider = alike.length > 0 ? undefined : deciderIn(seen, sources, name === '');
+    if (decider === undefined) return [this.branchOf(seen, alike, sources, deciders)];
+
+    return [...groupBy(seen, decider.valueIn)].flatMap(([value, own]) =>
+      this.branchesOf(own, typeof value === 'string' ? value : '', [...deciders, decider]).map(
+        (branch) => {
+          const literal = typeof value === 'string' ? quoted(value) : String(value);
+          return {
+            ...branch,
+            conditions: [`${decider.code} === ${literal}`, ...branch.conditions],
+          };
+        },
+      ),
+    );
+  }
+
+  /** The actions with the words of this name, or else those whose words end or begin it. */
+  private namedLike(name: string): readonly string[] {
+    const words = wordsOf(name);
+    const within = (few: readonly string[], many: readonly string[]): boolean =>
+      few.length > 0 && few.every((word) => many.includes(word));
+    const inName = this.actions.names.filter((action) => within(wordsOf(action), words));
+    const same = inName.filter((action) => within(words, wordsOf(action)));
+    const longer = this.actions.names.filter((action) => within(words, wordsOf(action)));
+    return same.length > 0 ? same : [...inName, ...longer];
+  }
+
+  private branchOf(
+    seen: readonly Seen[],
+    alike: readonly string[],
+    fields: readonly Source[],
+    deciders: readonly Source[],
+  ): Branch {
+    const effects = seen.flatMap(({ actions }) => actions);
+    const names = alike.length > 0 ? alike : [...new Set(effects.flat())];
+    const candidates = names
+      .flatMap((name) => this.actions.get(name) ?? [])
+      .map((action) => ({
+        action,
+        count: effects.filter((one) => one.includes(action.name)).length,
+        step: once(() => this.stepOf(action, seen, fields)),
+      }));
+    const [best] = candidates.sort(
+      (a, b) => b.count - a.count || a.step().misfits - b.step().misfits,
+    );
+    if (best === undefined) {
+      const doubts = ['it has never changed a variable; name its action if it should'];
+      return { conditions: [], steps: '[]', used: deciders, left: [], doubts };
+    }
+
+    const { text, used, doubts } = best.step();
+    const others = new Set(effects.filter((one) => !one.includes(best.action.name)).flat());
+    const also = `the code ${best.count > 0 ? 'also takes' : 'takes'} ${listOf([...others])}; if it should, choose the step by the state`;
+    return {
+      conditions: [],
+      steps: `[${text}]`,
+      used: [...deciders, ...used],
+      left: fields.filter((source) => !used.includes(source)),
+      doubts: [...(others.size > 0 ? [also] : []), ...doubts],
+    };
+  }
+
+  /** Gives each parameter the field that fits it best. */
+  private stepOf(
+    action: Action,
+    seen: readonly Seen[],
+    fields: readonly Source[],
+  ): Pick<Branch, 'used' | 'doubts'> & { readonly text: string; readonly misfits: number } {
+    const choices = this.actions.choicesOf(action);
+    const parameters = [...new Set([...action.parameters, ...choices])];
+    const sources = seen.some(({ node }) => node !== undefined) ? [NODE, ...fields] : fields;
+    const score = this.scorer(action, choices, seen);
+    const pairs = parameters
+      .flatMap((parameter) =>
+        sources.map((source) => ({ parameter, source, score: score(parameter, source) })),
+      )
+      // A field of another form, such as an index for a name, is still the likeliest argument.
+      .filter(
+        ({ parameter, source, score }) =>
+          score > 0 || (source !== NODE && action.parameters.includes(parameter)),
+      )
+      .sort((a, b) => b.score - a.score);
+
+    const chosen: typeof pairs = [];
+    for (const pair of pairs)
+      if (chosen.every((one) => one.parameter !== pair.parameter && one.source !== pair.source))
+        chosen.push(pair);
+    chosen.sort((a, b) => parameters.indexOf(a.parameter) - parameters.indexOf(b.parameter));
+
+    const given = chosen.map(({ parameter, source }) => `${keyText(parameter)}: ${source.code}`);
+    const unfit = chosen.filter((one) => one.score === 0);
+    return {
+      text: `{ ${[`type: ${quoted(action.name)}`, ...given].join(', ')} }`,
+      used: chosen.map(({ source }) => source),
+      doubts: unfit.map(
+        ({ parameter, source }) =>
+          `${source.code} has other values than ${parameter}; convert it, or ignore the field if the code chooses ${parameter}`,
+      ),
+      misfits: action.parameters.length + fields.length - 2 * (chosen.length - unfit.length),
+    };
+  }
+
+  /** The score is 0 if a source has neither the name of a parameter nor any of its values. */
+  private scorer(
+    action: Action,
+    choices: readonly string[],
+    seen: readonly Seen[],
+  ): (parameter: string, source: Source) => number {
+    const taken = seen.flatMap((one) =>
+      one.effects.map((steps) => ({
+        one,
+        found: steps.flatMap(([from, step]) =>
+          this.actions.argumentsIn(action, choices, from, step),
+        ),
+      })),
+    );
+    const constants = action.places.flatMap(({ parameters }) => parameters);
+
+    return (parameter, source) => {
+      const has = (one: Seen, value: number | undefined): boolean =>
+        value !== undefined &&
+        fits(
+          this.heap,
+          attempt(() => toJson(source.valueIn(one), parameter)),
+          value,
+        );
+      const agreeing = taken.filter(({ one, found }) =>
+        found.some((values) => has(one, values.get(parameter))),
+      );
+      const possible = new Set([
+        ...constants.flatMap(({ name, value }) => (fieldName(name) === parameter ? value : [])),
+        ...taken.flatMap(({ found }) => found.map((values) => values.get(parameter))),
+      ]);
+
+      const own = source.field?.path.at(-1)?.toLowerCase();
+      if (own === parameter.toLowerCase()) return 8;
+      if (!seen.some((one) => [...possible].some((value) => has(one, value)))) return 0;
+      const isAbbreviated = own?.startsWith(parameter.toLowerCase()) === true;
+      return 1 + 2 * Number(isAbbreviated) + agreeing.length / Math.max(1, taken.length);
+    };
+  }
+}
+
+/** `order/approve`, `ORDER_APPROVE` and `OrderApprove` have the same words. */
+function wordsOf(name: string): readonly string[] {
+  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? []).map((word) => word.toLowerCase());
+}
+
+function sourcesIn(seen: readonly Seen[]): readonly Source[] {
+  const codeOf = ({ path }: Field): string =>
+    `e${path.map((name) => (isIdentifier(name) ? `.${name}` : `[${keyText(name)}]`)).join('')}`;
+  const fields = seen.flatMap((one) => one.fields);
+  return uniqueBy(fields, codeOf).map((field) => {
+    const code = codeOf(field);
+    return { field, code, valueIn: (one) => one.fields.find((f) => codeOf(f) === code)?.value };
+  });
+}
+
+/**
+ * The field whose values best tell the actions apart.
+ * @param isUntagged whether the events have no name yet. Events that have one are split only if
+ *   that explains all their effects, because the exceptions may be a bug.
+ */
+function deciderIn(
+  seen: readonly Seen[],
+  sources: readonly Source[],
+  isUntagged: boolean,
+): Source | undefined {
+  const explained = (own: readonly Seen[]): number => {
+    const counts = groupBy(
+      own.flatMap(({ actions }) => actions.flat()),
+      (name) => name,
+    );
+    return Math.max(0, ...Array.from(counts.values(), ({ length }) => length));
+  };
+  const all = sumOf(seen, ({ actions }) => actions.length);
+  const splits = sources.flatMap((source) => {
+    const groups = groupBy(seen, source.valueIn);
+    const isTag = [...groups.keys()].every((value) => typeof value !== 'object' || value === null);
+    const count = sumOf([...groups.values()], explained);
+    const isBetter = count > explained(seen) && (isUntagged || count === all);
+    return isTag && groups.size <= MAX_BRANCHES && isBetter ? { source, count, groups } : [];
+  });
+  return splits.sort((a, b) => b.count - a.count || a.groups.size - b.groups.size)[0]?.source;
+}
+
+function entryLines(kind: string, branches: readonly Branch[]): readonly string[] {
+  const used = branches.flatMap((branch) => branch.used);
+  const event = used.some((source) => source !== NODE) ? 'e' : undefined;
+  const parameters = used.includes(NODE) ? `${event ?? '_'}, ${NODE.code}` : (event ?? '');
+  const head = `${keyText(kind)}: (${parameters}) =>`;
+  const comment = ({ doubts }: Branch): string => doubts.map((text) => ` // ${text}`).join('');
+
+  const [only] = branches;
+  if (only !== undefined && branches.length === 1)
+    return [`${head} ${only.steps},${comment(only)}`];
+  return [
+    head,
+    ...branches.map((one) => `  ${one.conditions.join(' && ')} ? ${one.steps} :${comment(one)}`),
+    '  undefined,',
+  ];
+}
+
+function isIdentifier(name: string): boolean {
+  return /^[A-Za-z_$][\w$]*$/.test(name);
+}
+
+function keyText(name: string): string {
+  return isIdentifier(name) || /^(0|[1-9]\d*)$/.test(name) ? name : quoted(name);
+}

@@ -1,0 +1,141 @@
+/** The printed table passes correct code, and does not follow the bug of wrong code. */
+import { expect, test } from 'vitest';
+import { module, project } from '../adapters/support.ts';
+import { acquire, advised, check, LOCK, type Lock, lock, release, SHIP, ship } from './support.ts';
+
+const folder = project();
+folder.write({ ...LOCK, ...SHIP });
+
+/** The lines that the first check prints, and the label of the check that has them. */
+async function followed(options: object): Promise<{ lines: string; label: string }> {
+  const first = await check(folder, options);
+  expect(first.verdict).toBe('incomplete');
+  const second = await check(folder, advised(options, first));
+  const lines = first.result.gaps?.map(({ acceptance }) => Reflect.get(acceptance, 'line'));
+  return { lines: lines?.join('\n') ?? '', label: second.claim.split(' ')[0] ?? '' };
+}
+
+type Make = (isLock: boolean, c: string) => unknown;
+type Step = (s: Lock, isLock: boolean, c: string) => Lock | undefined;
+
+const right: Step = (s, isLock, c) => (isLock ? acquire : release)(s, c);
+
+function reducer(make: Make, step: Step = right): object {
+  const calls = [true, false].flatMap((isLock) =>
+    ['c1', 'c2', 'c3'].map((c) => [make(isLock, c), [isLock, c] as const] as const),
+  );
+  const meant = new Map(calls);
+  return {
+    spec: 'Lock.tla',
+    init: lock().init,
+    events: [...meant.keys()],
+    step: (s: Lock, event: unknown) => step(s, ...(meant.get(event) ?? expect.fail())),
+  };
+}
+
+class Request {
+  readonly kind: string;
+  readonly id: string;
+
+  constructor(isLock: boolean, id: string) {
+    this.kind = isLock ? 'lock' : 'unlock';
+    this.id = id;
+  }
+}
+
+test.for<[string, Make]>([
+  [
+    "lock: (e) => [{ type: 'Acquire', c: e.id }],",
+    (isLock, id) => ({ kind: isLock ? 'lock' : 'unlock', id }),
+  ],
+  ["unlock: (e) => [{ type: 'Release', c: e.id }],", (isLock, id) => new Request(isLock, id)],
+  [
+    "'lock/take': (e) => [{ type: 'Acquire', c: e.payload['user id'] }],",
+    (isLock, id) => ({
+      type: isLock ? 'lock/take' : 'lock/give',
+      payload: { 'user id': id, n: 1 },
+    }),
+  ],
+  ["0: (e) => [{ type: 'Release', c: e.by }],", (isLock, by) => ({ type: Number(isLock), by })],
+  [
+    "e.op === 'in' ? [{ type: 'Acquire', c: e.by }] :",
+    (isLock, by) => ({ by, op: isLock ? 'in' : 'out' }),
+  ],
+  ["e[0] === false ? [{ type: 'Release', c: e[1] }] :", (isLock, c) => [isLock, c]],
+  [`"it's */ \\n\\\\": (e) =>`, (isLock, id) => ({ type: isLock ? "it's */ \n\\" : '`x`', id })],
+])('%s', async ([line, make]) => {
+  const { lines, label } = await followed(reducer(make));
+  expect(lines).toContain(line);
+  expect(label).toBe('IDENTICAL');
+
+  const anyone: Step = (s, isLock, c) => right(s, isLock, isLock ? c : (s.holder[0] ?? ''));
+  expect((await followed(reducer(make, anyone))).label).toBe('DIVERGENT');
+});
+
+test('a field that chooses the action gets a line for each value', async () => {
+  const { lines, label } = await followed({ ...ship(), steps: undefined });
+  expect(lines).toContain("e.yes === false ? [{ type: 'Decline', s: e.site }] :");
+  expect(label).toBe('REFINES');
+});
+
+test('a name counts for more than the effect, so swapped events fail', async () => {
+  const make: Make = (isLock, id) => ({ type: isLock ? 'LOCK_ACQUIRE' : 'lock/release', id });
+  const { lines, label } = await followed(reducer(make, (s, isLock, c) => right(s, !isLock, c)));
+  expect(lines).toContain("[{ type: 'Acquire', c: e.id }], // the code takes Release");
+  expect(label).toBe('DIVERGENT');
+});
+
+test('an event that has taken two actions gets only one of them', async () => {
+  const make: Make = (isLock, id) => ({ type: isLock ? 'in' : 'out', id });
+  const toggles: Step = (s, isLock, c) => release(s, c) ?? right(s, isLock, c);
+  const { lines, label } = await followed(reducer(make, toggles));
+  expect(lines).toContain('// the code also takes');
+  expect(label).toBe('DIVERGENT');
+});
+
+test('a field with values of another form is proposed, and not ignored', async () => {
+  const make: Make = (isLock, c) => ({ type: isLock ? 'Acquire' : 'Release', at: Number(c[1]) });
+  const options = reducer(make);
+  const first = await check(folder, options);
+  expect(first.gaps).toEqual(['unnamed Acquire', 'unnamed Release']);
+  expect((await followed(options)).lines).toContain('e.at has other values than c');
+  expect((await check(folder, advised(options, first))).claim).toMatch(
+    /^DIVERGENT.*the model has no Acquire with these arguments/,
+  );
+});
+
+test('an event that never changes a variable is proposed as silent', async () => {
+  const { lines, label } = await followed({
+    spec: 'Counter.tla',
+    init: () => ({ x: 0 }),
+    events: ['up', 'clear', 'ping'],
+    step: ({ x }: { x: number }, event: string) =>
+      ({ up: { x: Math.min(3, x + 1) }, clear: { x: x % 3 } })[event],
+  });
+  expect(lines).toContain('ping: () => [], // it has never changed a variable');
+  expect(label).toBe('IDENTICAL');
+});
+
+test('the actions and choices below a set that depends on the state are proposed by name', async () => {
+  folder.write(
+    module(
+      'Queue',
+      String.raw`VARIABLE q
+Init == q = {}
+Put == \E job \in {1, 2} \ q : q' = q \cup {job}
+Take(j) == q' = q \ {j}
+Next == Put \/ \E j \in q : Take(j)`,
+    ),
+  );
+  const { lines, label } = await followed({
+    spec: 'Queue.tla',
+    init: () => ({ q: [] }),
+    events: ['in', 'out'].flatMap((type) => [1, 2].map((id) => ({ type, id }))),
+    step: ({ q }: { q: number[] }, { type, id }: { type: string; id: number }) => ({
+      q: [1, 2].filter((job) => (job === id ? type === 'in' : q.includes(job))),
+    }),
+  });
+  expect(lines).toContain("in: (e) => [{ type: 'Put', job: e.id }],");
+  expect(lines).toContain("out: (e) => [{ type: 'Take', j: e.id }],");
+  expect(label).toBe('IDENTICAL');
+});
