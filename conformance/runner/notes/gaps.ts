@@ -29,11 +29,11 @@ export const GAP_KINDS = {
   unawaited: ['binding'],
   beyond: ['binding'],
   hidden: ['binding'],
+  waiting: ['binding'],
   built: ['binding'],
 
   // replay
   unused: ['option'],
-  waiting: ['binding'],
 
   // validate
   field: ['binding', 'own', 'option'],

@@ -65,7 +65,7 @@ export class LiveReplayer {
   /** @throws TlaError */
   async run(trace: NamedTrace): Promise<ReplayResult> {
     const { setting, binding } = this;
-    const { races, concurrency } = binding.live;
+    const { withoutCopy, races = withoutCopy?.races, concurrency } = binding.live;
     const description = trace.trace.description ?? '';
     if (isAboutAllPaths(description))
       return incomplete(

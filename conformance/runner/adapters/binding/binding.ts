@@ -1,6 +1,6 @@
 /** `liveBinding`, which binds objects with state, async code and child processes. */
 import { usageError } from '../../../checker/index.ts';
-import { type AnyBinding, anyBinding, type Binding } from '../../compare/binding.ts';
+import { type AnyBinding, anyBinding, type Binding, type Relation } from '../../compare/binding.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { type Misfit, suggestion } from '../../compare/misfit.ts';
 import {
@@ -46,7 +46,11 @@ export function liveBinding<
   const Omitted extends string = never,
   const Result extends string = never,
   const Messages extends string = never,
->(types: Spec<T>, options: TypedLiveOptions<NoInfer<T>, S, Omitted, Result, Messages>): LiveBinding;
+  const R extends Relation | undefined = undefined,
+>(
+  types: Spec<T>,
+  options: TypedLiveOptions<NoInfer<T>, S, Omitted, Result, Messages, R>,
+): LiveBinding;
 /**
  * Binds a system `S` with actions `A` and constants `C` to a specification.
  * @throws BindingError if a field is missing or misspelled
@@ -148,6 +152,7 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
       names: Object.keys(handlers),
       isListed,
       hasOtherModels: models.length > 1,
+      mayLack: options.relation === 'refines',
     },
     command: undefined,
     driver: (setting) => new InProcess(options, undefined, setting),
@@ -158,7 +163,10 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
     concurrency,
     driver: (setting) => new InProcess(options, concurrency, setting),
   };
-  return single.allowsSequences ? { ...single, races } : single;
+  if (single.allowsSequences) return { ...single, races };
+  const { copy: _, ...others } = options;
+  const mayRace = network === undefined && concurrency > 1;
+  return mayRace ? { ...single, withoutCopy: describeAdapter(others, title) } : single;
 }
 
 export function isLive(binding: AnyBinding): binding is LiveBinding {
@@ -239,7 +247,7 @@ const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
 };
 
 const CONFLICTS: readonly (readonly [string, string])[] = [
-  ...['copy', 'network', 'replay'].map((name) => [name, 'concurrency'] as const),
+  ...['network', 'replay'].map((name) => [name, 'concurrency'] as const),
   ['copy', 'clock'],
   ['copy', 'lateTimers'],
   ['variants', 'network'],

@@ -1,5 +1,5 @@
 /** The options of a stateful binding whose types come from `lockstep codegen --live`. */
-import type { DefaultWalks } from '../../compare/binding.ts';
+import type { DefaultWalks, Relation } from '../../compare/binding.ts';
 import type { SpecTypes } from '../../compare/spec-types.ts';
 import type { Action } from '../contract/contract.ts';
 import type { Adapter, Handlers } from '../drivers/adapter.ts';
@@ -35,6 +35,15 @@ type Awaitable<T> = T | Promise<T>;
 type Late<S, Type, Early = string> = 0 extends 1 & S ? Type : unknown extends S ? Early : Type;
 
 type LateHandlers<S, A extends { readonly type: string }> = Handlers<S, A> | Late<S, never, object>;
+
+/**
+ * With the relation `refines`, a step that only other calls take needs no handler. The types of the
+ * parameters still come from `LateHandlers`, because `Partial<Handlers>` keeps the compiler from
+ * inferring the system.
+ */
+type HandlersFor<R, S, A extends { readonly type: string }> =
+  | LateHandlers<S, A>
+  | ([R] extends ['refines'] ? Partial<Record<A['type'], unknown>> : never);
 
 /** The same type. It keeps the compiler from widening the `type` that a callback returns. */
 type Literal<A extends { readonly type: string }, Fields> = Fields & { readonly type: A['type'] };
@@ -76,18 +85,18 @@ type EventOf<T extends SpecTypes, Messages> = [Messages] extends [never] ? T['ac
 
 type Pair<Name> = readonly [Name, Name];
 
-export type TypedLiveOptions<T extends SpecTypes, S, Omitted, Result, Messages> = Shared<
-  T,
+export type TypedLiveOptions<
+  T extends SpecTypes,
   S,
-  T['constants'],
-  EventOf<T, NoInfer<Messages>>,
   Omitted,
   Result,
-  VariableOf<T>
-> &
-  Pick<LiveOptions, 'spec' | 'relation' | 'variants' | 'replay'> &
+  Messages,
+  R = Relation,
+> = Shared<T, S, T['constants'], EventOf<T, NoInfer<Messages>>, Omitted, Result, VariableOf<T>> &
+  Pick<LiveOptions, 'spec' | 'variants' | 'replay'> &
   Pick<Adapter<S, Action, unknown>, 'concurrency' | 'lateTimers'> & {
-    readonly handlers: LateHandlers<S, EventOf<T, NoInfer<Messages>>>;
+    readonly relation?: R | undefined;
+    readonly handlers: HandlersFor<NoInfer<R>, S, EventOf<T, NoInfer<Messages>>>;
     read(
       system: S,
     ): Awaitable<

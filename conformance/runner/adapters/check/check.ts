@@ -2,11 +2,12 @@
  * Checks one model of a stateful system. The binding and the code decide the method:
  *
  * - A system that can be checked exhaustively gets a search of all its states (exhaustive.ts). So
- *   do other programs, nodes of a network, and systems with `copy`, whose calls never overlap.
- *   Long runs on one system follow a pass (sequences/long-runs.ts).
+ *   do other programs and nodes of a network, whose calls never overlap. Long runs on one system
+ *   follow a pass (sequences/long-runs.ts).
  * - Code that is async or uses the clock can only be tested, and gets test sequences
  *   (sequences/stage.ts). Only running the code shows that. So a few random calls come first, and a
- *   search is given up if it shows that later.
+ *   search is given up if it shows that later. With `copy`, the search runs to its end, and async
+ *   code is then checked again without `copy`.
  *
  * Test sequences have up to two stages. Single calls come first, so that a bug that needs no race
  * has a path without one. Races follow if the code is async.
@@ -88,9 +89,13 @@ class Check {
 
   *run(): Coroutine<LiveResult> {
     const first = yield* this.withKnownNames();
-    const { races } = this.binding.live;
+    const { program, binding, options } = this;
+    const { races, withoutCopy } = binding.live;
     const isAsync = first.live.graph.options.driver.isAsync === true;
-    if (races === undefined || first.result.verdict !== 'identical' || !isAsync) return first;
+    if (first.result.verdict !== 'identical' || !isAsync) return first;
+    if (withoutCopy !== undefined)
+      return yield* new Check(program, { ...binding, live: withoutCopy }, options).run();
+    if (races === undefined) return first;
 
     const second = yield* this.runSequences(races, undefined, first.sequences);
     if (second.result.verdict !== 'identical') return { result: second.result, paths: undefined };
@@ -308,7 +313,8 @@ function withSequences(
       races: { states, transitions: result.transitions, runs: races, ...conflicts },
     }),
   };
-  return { ...result, live: summary };
+  const unchecked = [...(result.unchecked ?? []), ...sequences.waits];
+  return { ...result, live: summary, ...(unchecked.length > 0 && { unchecked }) };
 }
 
 /** The counts are those of the single calls, and the limits those of both stages. */

@@ -127,7 +127,9 @@ function countOf(
 ): number {
   // An action that only ever changed hidden state has not taken its step.
   if (!live.reported.steps && ofStep !== undefined) return ofStep;
-  if (searched > 0 || !live.isRecorded || ofStep === 0) return searched;
+  // Other calls may have reported its step.
+  if (searched === 0 && ofStep !== undefined) return ofStep;
+  if (searched > 0 || !live.isRecorded) return searched;
   // Test sequences do not see hidden state, so an action that changes only that looks like a
   // refusal.
   return live.graph.expanded.flatMap(edgesFrom).filter(({ type }) => type === name).length;

@@ -27,8 +27,8 @@ export interface Adapter<S, A extends { readonly type: string }, C> {
    */
   key?(system: S): unknown;
   /**
-   * Copies a system, so that a path is replayed once per state and not once per action. Calls then
-   * never overlap, and timers are real.
+   * Copies a system, so that a path is replayed once per state and not once per action. Timers are
+   * then real. Async code is checked without it too, unless `concurrency` is 1.
    */
   copy?(system: S): S;
   /** Lists the actions to try. The default is every step of the specification. */

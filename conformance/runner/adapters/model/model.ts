@@ -104,6 +104,8 @@ export interface Description {
    * code turns out to be async.
    */
   readonly races?: Description | undefined;
+  /** The same system without `copy`, which must not keep async code from its races. */
+  readonly withoutCopy?: Description | undefined;
   readonly lateTimers?: number | undefined;
   readonly neverOverlap?: readonly (readonly string[])[] | undefined;
   readonly returns?: Returns | undefined;
@@ -237,6 +239,8 @@ export class LiveModel implements Running<number, Edge> {
   longRuns: { readonly size: LongRuns; readonly hasNewStep: boolean } | undefined;
   private readonly hasResult: ResultTest | undefined;
   private readonly yieldsToSequences: boolean;
+  /** True if every step of the specification is known to have a handler. */
+  private readonly handlesAll: boolean;
   private readonly ofNode: readonly (readonly Action[])[];
   /** The recorded states in which the test sequences have tried every action. */
   private readonly allTried: Set<number> = new Set();
@@ -290,9 +294,13 @@ export class LiveModel implements Running<number, Edge> {
       variants: () => (options.keepsAllKeys || isRecorded ? undefined : this.variants),
     });
     this.constants = this.values.constants();
-    const offered = this.steps.all.filter(
+    const possible = this.steps.all.filter(
       ({ instances }) => !handlers || !instances.every((i) => isOverEmptySet(program.instances[i])),
     );
+    const offered = possible.filter(
+      ({ name }) => !handlers || handlers.isListed || handlers.names.includes(name),
+    );
+    this.handlesAll = handlers?.isListed === false && offered.length === possible.length;
     const actions = offered.map((step) => step.action);
     const { nodes } = this.variables;
     this.ofNode = nodes.map((node) =>
@@ -810,7 +818,7 @@ export class LiveModel implements Running<number, Edge> {
       this.wildcards.add('a reported step may have any result that fits the reported values');
     for (const one of steps ?? calls?.map((call) => call.action) ?? [action]) {
       // Work in the background may take only a step that has no handler.
-      if (one.type === BACKGROUND && this.description.handlers?.isListed === false) continue;
+      if (one.type === BACKGROUND && this.handlesAll) continue;
       if (!this.steps.defines(one.type)) this.wildcards.add(`${one.type} may take any step`);
       for (const name of this.steps.omitted(one))
         this.wildcards.add(`${one.type} may have any ${name}`);

@@ -21,6 +21,7 @@ import {
   stepsOf,
   type Vertex,
 } from './state-graph.ts';
+import { Waits } from './waits.ts';
 
 export interface RunnerOptions extends Pick<SequenceContext, 'sequenceDriver' | 'whyNoWait'> {
   readonly random: Random;
@@ -81,6 +82,7 @@ export class SequenceRunner implements SequenceContext {
   readonly waits: Map<string, History> = new Map();
   /** The types of the waiting calls that have returned. */
   readonly resumed: Set<string> = new Set();
+  readonly waitsByState: Waits = new Waits();
   whyNoWait: SequenceContext['whyNoWait'];
 
   constructor(oracle: Oracle, start: Vertex, options: RunnerOptions) {
@@ -90,9 +92,10 @@ export class SequenceRunner implements SequenceContext {
     this.start = start;
     this.options = options;
     this.conflicts = new Conflicts(oracle.live);
+    this.waitsByState.note(start, []);
   }
 
-  onSegment(history: History): void {
+  onSegment(history: History, { vertex, waiting, end }: TestSequence): void {
     const { spent, options } = this;
     const { segment } = history;
     spent.steps += segment.length;
@@ -106,6 +109,7 @@ export class SequenceRunner implements SequenceContext {
       for (const { type } of seen.waits ?? []) getOrCompute(this.waits, type, () => history);
       for (const { type } of seen.resumes ?? []) this.resumed.add(type);
     }
+    if (end === undefined) this.waitsByState.note(vertex, waiting);
     if (++spent.segments % PROGRESS_EVERY === 0) options.onProgress();
   }
 

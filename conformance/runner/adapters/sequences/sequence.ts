@@ -22,7 +22,7 @@ export interface SequenceContext {
   /** Says why a call must not wait for a later action, or returns undefined if it may. */
   whyNoWait(call: Action): string | undefined;
   /** Called after each segment that was right. */
-  onSegment(history: History): void;
+  onSegment(history: History, sequence: TestSequence): void;
 }
 
 /** A segment that is still busy after this many scheduler steps has a call that never returns. */
@@ -36,6 +36,8 @@ export class TestSequence implements View {
   history: History | undefined;
   /** True if the system is new, or if its last segment was a single call from another vertex. */
   hasJustArrived = true;
+  /** The calls that wait for a later action, except those of `world.calls`. */
+  waiting: readonly Action[] = [];
   /** Set once the sequence cannot go on. */
   end: 'wrong' | 'outside' | undefined;
   steps: readonly Action[] = [];
@@ -79,7 +81,7 @@ export class TestSequence implements View {
     if (segment.length === 0) return segment;
     this.hasJustArrived = from !== this.vertex && callCount(segment) < 2;
     if (this.end === undefined) oracle.graph.link(from, this.vertex, segment);
-    if (this.end !== 'wrong') this.context.onSegment(history);
+    if (this.end !== 'wrong') this.context.onSegment(history, this);
     return segment;
   }
 
@@ -101,8 +103,14 @@ export class TestSequence implements View {
     }
   }
 
-  private see({ actions, isBusy = false, hasRoomForPair = false }: Observation): void {
+  private see(seen: Observation): void {
+    const { actions, isBusy = false, hasRoomForPair = false, waits = [], resumes = [] } = seen;
     const { oracle } = this.context;
+    for (const call of resumes) {
+      const at = this.waiting.indexOf(call);
+      if (at >= 0) this.waiting = this.waiting.toSpliced(at, 1);
+    }
+    if (waits.length > 0) this.waiting = [...this.waiting, ...waits];
     this.steps = actions ?? oracle.live.actionsOf(0);
     this.isBusy = isBusy;
     this.hasRoomForPair = hasRoomForPair;

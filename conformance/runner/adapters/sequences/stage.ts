@@ -22,6 +22,7 @@ import { counted } from '../../../support/index.ts';
 import type { Binding, BoundModel } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { LockstepResult, LongRuns } from '../../compare/result.ts';
+import type { Unchecked } from '../../notes/notes.ts';
 import { type LiveBinding, startedBinding } from '../binding/binding.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import {
@@ -76,6 +77,8 @@ export interface StageResult {
   readonly coverage: RaceCoverage | undefined;
   /** True if a call was left out, because its state could not be reached again. */
   readonly hasMissed: boolean;
+  /** The gaps for calls that may wait for ever in some states. */
+  readonly waits: readonly Unchecked[];
 }
 
 type Counts = Pick<LockstepResult, 'states' | 'transitions'>;
@@ -297,6 +300,7 @@ export class SequenceStage {
       coverage,
       learned: { asyncTypes, mayWait: runner?.resumed ?? new Set() },
       races: runner?.spent.races ?? 0,
+      waits: runner?.waitsByState.unchecked() ?? [],
       hasMissed: (runner?.missed ?? 0) > 0,
     };
   }

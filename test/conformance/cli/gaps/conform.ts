@@ -152,6 +152,13 @@ export const OF_CONFORM: readonly GapExample[] = [
       'const later = setTimeout;',
     ),
   }),
+  example('waiting', 'for a call that returns only in some states', {
+    ...specification(`${ADD}\nReset == x > 0 /\\ x' = 0\nNext == Add \\/ Reset`),
+    ...live(`handlers: {
+      Add: async (s) => s.x < 2 && new Promise((wake) => Object.assign(s, { x: s.x + 1, wake })),
+      Reset(s) { s.x = 0; s.wake?.(); },
+    },`),
+  }),
   example('hidden', 'for a variable of a module', {
     ...specification(`${ADD}\nNext == Add`),
     ...live('handlers: { Add(s) { if (s.x < 2) s.x++; calls++; } },', 'let calls = 0;'),

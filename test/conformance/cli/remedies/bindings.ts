@@ -42,8 +42,8 @@ const BASE = { create: (): System => ({ x: 0, calls: 0 }), read: ({ x }: System)
 const handles = (Add: Step, options: Options = {}): Binding =>
   liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, ...options, handlers: { Add } });
 
-/** With `copy`, the timers are real. */
-const COPIED: Options = { key: ({ x }) => x, copy: (system) => ({ ...system }) };
+/** With `copy` and without races, the timers are real. */
+const COPIED: Options = { key: ({ x }) => x, copy: (system) => ({ ...system }), concurrency: 1 };
 
 function run(binding: Binding, options: ExpectOptions = {}): Check {
   return () => outcomeOf(expectLockstep(binding, { root: folder.path, ...options }));

@@ -26,6 +26,7 @@ function checked(prepare: (add: () => void) => () => unknown) {
     timeout: 1e5,
     create: () => systemWith({ x: 0, isSet: false }),
     copy: ({ s }) => systemWith({ ...s }),
+    concurrency: 1,
     handlers: { Set: start },
     read: ({ s }) => ({ x: s.x }),
     key: ({ s }) => s,

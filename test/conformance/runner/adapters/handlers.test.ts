@@ -214,13 +214,15 @@ test('async handlers are checked for races by default', async () => {
   });
 });
 
-test('async handlers are only tested if `copy` prevents races', async () => {
-  const { claim } = await check(folder, {
+test('`copy` keeps async handlers from racing only with `concurrency: 1`', async () => {
+  const lossy = {
     ...number,
     spec: 'Turn.tla',
-    copy: (s) => ({ ...s }),
-    handlers: { Turn: async (s) => set(s, 1 - s.x) },
-  });
+    copy: (s: { x: number }) => ({ ...s }),
+    handlers: { Turn: async (s: { x: number }) => set(s, await (1 - s.x)) },
+  };
+  expect((await check(folder, lossy)).divergence?.step).toBe('Turn and Turn #2 in one tick');
+  const { claim } = await check(folder, { ...lossy, concurrency: 1 });
   expect(claim).toMatch(/^TESTED .* never overlapped/);
 });
 

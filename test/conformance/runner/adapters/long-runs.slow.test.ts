@@ -82,8 +82,8 @@ const STORES = {
 const inGlobal = STORES['an alias of globalThis'];
 
 /** The shortest path to a lost cancellation has a booking before each cancellation. */
-function expectShortest(path: readonly string[] | undefined, lost: number): void {
-  expect(path?.map((text) => text.replace(/\(.*/, '')).toSorted()).toEqual([
+function expectShortest(path: readonly (string | null)[] | undefined, lost: number): void {
+  expect(path?.map((text) => text?.replace(/\(.*/, '')).toSorted()).toEqual([
     ...Array(lost).fill('Book'),
     ...Array(lost - 1).fill('Cancel'),
   ]);

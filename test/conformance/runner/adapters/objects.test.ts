@@ -334,7 +334,7 @@ test.each<[object, string]>([
   ],
   [{ actions: () => ['Add'] }, 'The result of `actions` must be a list of objects with a type'],
   [{ deviations: ['Ad'] }, 'The deviation Ad is not an action of Next; did you mean Add?'],
-  [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
+  [{ lateTimers: 2, copy: () => 0 }, 'copy cannot be combined with lateTimers'],
   [
     {
       copy: (c: Counter) => Object.assign(new Counter(), c),

@@ -128,7 +128,7 @@ function action(work: () => Promise<unknown>, isAwaited: boolean, isWrong: boole
 }
 
 /** With `copy`, the clock is real, and a search replaces the test sequences. */
-const real = { ...base, copy: (s: System): System => ({ ...s }) };
+const real = { ...base, copy: (s: System): System => ({ ...s }), concurrency: 1 };
 const NOTHING_LEFT = /^TESTED (?!.*the code leaves )/;
 const WRONG = [{ path: 'x', spec: '1', code: '2' }];
 
@@ -167,6 +167,7 @@ test('a write to a zlib stream that `create` has opened is pending work', async 
       create: () => ({ ...base.create(), stream: zlib.createGzip() }),
       key: ({ x, isSet }) => ({ x, isSet }),
       copy: (s) => ({ ...s }),
+      concurrency: 1,
       handlers: {
         Set: (s) =>
           action(() => new Promise((done) => s.stream.write('a', done)), false, isWrong)(s),

@@ -63,6 +63,15 @@ export const choosing = liveBinding(SPEC_WITH_CHOICES, {
   omit: ['history', 'reply', 'msgs'], // history reply msgs
 });
 
+export const joining = liveBinding(SPEC, {
+  spec: 'Shop.tla',
+  relation: 'refines',
+  create: () => ({ paid: new Map<string, number>() }),
+  handlers: { Enter: (shop, { who }) => shop.paid.set(who, 1) }, // Enter who
+  read: ({ paid }) => ({ paid }), // paid history reply msgs
+  omit: ['holder', 'queue', 'seen', 'slots', 'reply', 'history', 'msgs'], // history reply msgs
+});
+
 export const nodes = liveBinding(SPEC, {
   spec: 'Shop.tla',
   network: { nodes: 'Client', variable: 'msgs' }, // Client msgs
@@ -125,6 +134,7 @@ test.each([
   ['a number for a name', 'holder: null', 'holder: 1'],
   ['a misspelled field', 'interface Order { client', 'interface Order { clients'],
   ['a variable that is not listed in omit', "  omit: ['history'], // history\n", ''],
+  ['a missing handler without the relation refines', "  relation: 'refines',\n", ''],
   ['choices without actions', /.*actions: \(shop\).*\n/, ''],
 ])('%s does not compile', async (_, old, wrong) => {
   expect(await errorLines(BINDING.replace(old, wrong))).not.toEqual([]);
