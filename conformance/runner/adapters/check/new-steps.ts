@@ -1,4 +1,5 @@
 /** Compares the steps of long runs with those of an exhaustive search. */
+import { unordered } from '../confirm/audit.ts';
 import { type Edge, edgesFrom, type NodeState } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 
@@ -19,5 +20,5 @@ function stateText(local: NodeState | undefined): string {
 }
 
 function stepText({ from, action, to }: Edge): string {
-  return `${stateText(from)} ${JSON.stringify(action)} ${stateText(to)}`;
+  return `${stateText(from)} ${unordered(action)} ${stateText(to)}`;
 }

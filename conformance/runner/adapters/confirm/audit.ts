@@ -196,7 +196,7 @@ export function listsSameActions({ actions }: Observation, { seen }: NodeState):
 }
 
 /** Encodes JSON without its order, because any array may stand for a set. */
-function unordered(json: Json | undefined): string {
+export function unordered(json: Json | undefined): string {
   if (isList(json)) return `[${json.map(unordered).sort()}]`;
   if (!isFields(json)) return JSON.stringify(json ?? null);
   const fields = Object.entries(json).map(([name, value]) => `${name}:${unordered(value)}`);

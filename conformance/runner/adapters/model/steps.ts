@@ -138,6 +138,14 @@ export class Steps {
     return satisfiesConstraints(this.program, state);
   }
 
+  /** True if a step satisfies the model's constraints, including those on actions. */
+  staysWithin(from: State, to: State): boolean {
+    const { program } = this;
+    loadValues(program, from);
+    program.assign(to);
+    return [...program.constraints, ...program.actionConstraints].every((one) => one.holds());
+  }
+
   initialStates(): readonly State[] {
     return initialStatesOf(this.program);
   }

@@ -16,11 +16,11 @@ interface Effect {
   readonly to: Known;
   /** The changed variables, each with the position of a changed entry or with `WHOLE`. */
   readonly changes: readonly (readonly [variable: number, entry: number])[];
+  isExit?: boolean;
 }
 
 interface Known {
   readonly state: State;
-  readonly isWithin: boolean;
   readonly effects: Map<string, Effect>;
   isFinal?: boolean;
 }
@@ -50,12 +50,17 @@ export class Conflicts {
 
   /** True if the call leads beyond the model's constraints. */
   isExit(vertex: Vertex, call: Action): boolean {
-    return this.isDefined(call) && !this.effect(this.at(vertex), call).to.isWithin;
+    if (!this.isDefined(call)) return false;
+    const from = this.at(vertex);
+    const effect = this.effect(from, call);
+    effect.isExit ??=
+      effect.to !== from && !this.live.steps.staysWithin(from.state, effect.to.state);
+    return effect.isExit;
   }
 
   /** True if the call leads to a state that no step of the specification changes. */
   isFinal(vertex: Vertex, call: Action): boolean {
-    if (!this.isDefined(call)) return false;
+    if (!this.isDefined(call) || this.isExit(vertex, call)) return false;
     const { to } = this.effect(this.at(vertex), call);
     to.isFinal ??= this.live.steps.all.every(
       ({ action }) => this.effect(to, action).changes.length === 0,
@@ -123,18 +128,14 @@ export class Conflicts {
   }
 
   private known(state: State): Known {
-    return getOrCompute(this.states, state.join(), () => ({
-      state,
-      isWithin: this.live.steps.isWithin(state),
-      effects: new Map(),
-    }));
+    return getOrCompute(this.states, state.join(), () => ({ state, effects: new Map() }));
   }
 
   private effect(from: Known, call: Action): Effect {
     return getOrCompute(from.effects, keyOf(call), () => {
       const { steps } = this.live;
       // The specification may fail beyond its constraints, where no sequence goes on.
-      const runs = from.isWithin ? steps.after(from.state, call) : [];
+      const runs = steps.isWithin(from.state) ? steps.after(from.state, call) : [];
       const effects = runs.map(({ state }) => ({
         to: this.known(state),
         changes: this.changes(from.state, state),

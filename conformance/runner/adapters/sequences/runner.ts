@@ -362,13 +362,18 @@ export class SequenceRunner implements SequenceContext {
         mayBeRefused ||
         this.sequenceDriver.ticks.has(action.type) ||
         this.conflicts.hasEffect(vertex, action),
-      ({ action }) => !(mustGoOn && this.conflicts.isFinal(vertex, action)),
     ];
     const options = filters.reduce((all, filter) => {
       const some = all.filter(filter);
       return some.length > 0 ? some : all;
     }, offers);
-    const byType = groupBy(options, ({ action }) => action.type);
-    return random.pick(random.pick([...byType.values()]) ?? [])?.action;
+    // Only a drawn call is tested, because the test may evaluate every step of the specification.
+    for (let left = options; ; ) {
+      const byType = groupBy(left, ({ action }) => action.type);
+      const offer = random.pick(random.pick([...byType.values()]) ?? []);
+      const isAvoided = mustGoOn && offer && this.conflicts.isFinal(vertex, offer.action);
+      if (!isAvoided || left.length === 1) return offer?.action;
+      left = left.filter((other) => other !== offer);
+    }
   }
 }

@@ -27,6 +27,12 @@ Next == Pick \\/ Drop
 NeverTwo == x # 2`;
 folder.write({
   ...module('Seats', SEATS, 'Guest = {a, b, c}', 'CONSTRAINT Small'),
+  ...module(
+    'Slow',
+    `${SEATS}\nFew == Cardinality(seated') < 3`,
+    'Guest = {a, b, c}',
+    'ACTION_CONSTRAINT Few',
+  ),
   ...module('Free', PICK),
   ...module('Strict', PICK, '', 'INVARIANT NeverTwo'),
 });
@@ -113,16 +119,25 @@ describe('long runs', () => {
     expect((await check(folder, { ...options, ...more, handlers })).verdict).toBe('divergent');
   });
 
-  test('correct code stays exhaustive, and neither a constraint nor a final state ends a run early', async () => {
-    const set = (value: number) => {
-      inGlobal.set(value);
-      Reflect.set(alias, 'most', Math.max(value, Reflect.get(alias, 'most') ?? 0));
-    };
-    const { claim, result } = await check(folder, seats({ ...inGlobal, set }, -1));
-    expect(claim).toMatch(/^IDENTICAL .* 6 long runs, each on one system/);
-    expect(result.live?.longRuns?.calls).toBeGreaterThanOrEqual(2000 - 6 * 4);
-    expect(Reflect.get(alias, 'most')).toBeGreaterThan(200);
-  });
+  test.each(['Seats.tla', 'Slow.tla'])(
+    'correct code stays exhaustive, and no constraint or final state of %s ends a run early',
+    async (spec) => {
+      const counts = new Set<number>();
+      const set = (value: number) => {
+        inGlobal.set(value);
+        counts.add(value);
+      };
+      const key = ({ seated, isOpen }: Seats) => [[...seated].sort(), isOpen];
+      const { claim, result } = await check(folder, {
+        ...seats({ ...inGlobal, set }, -1),
+        spec,
+        key,
+      });
+      expect(claim).toMatch(/^IDENTICAL .* 6 long runs, each on one system/);
+      expect(result.live?.longRuns?.calls).toBeGreaterThanOrEqual(2000 - 6 * 4);
+      expect(counts).toContain(200);
+    },
+  );
 
   test('each walk of 200 steps makes 200 calls on one system, although the key merges its states', async () => {
     const systems: { calls: number }[] = [];
