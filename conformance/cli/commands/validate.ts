@@ -115,10 +115,13 @@ export function registerValidate(program: Command, host: Host): void {
     )
     .option(
       '--skip <message>',
-      'ordinary logs: the lines with this message are no events; # stands for a number, and * for words; repeatable',
+      'ordinary logs and --from: the lines with this message are no events; # stands for a number, and * for words; repeatable',
       repeated(String),
     )
-    .option('--skip-list <file>', 'ordinary logs: a file with one message to skip in each line')
+    .option(
+      '--skip-list <file>',
+      'ordinary logs and --from: a file with one message to skip in each line',
+    )
     .option(
       '--exclude <path>',
       'do not read this file or subfolder of a folder; repeatable',

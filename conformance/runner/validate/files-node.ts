@@ -67,6 +67,8 @@ export interface GroupJob {
   readonly constants: Fields;
   /** For a log in a foreign format, the processes that write to it. */
   readonly foreign?: readonly string[];
+  /** For such a log, the messages of the lines that are no events. */
+  readonly skip?: readonly string[] | undefined;
   /** Set for ordinary logs, where each run is a group. */
   readonly ordinary?: OrdinaryOptions;
   readonly acceptances: Acceptances;
@@ -146,6 +148,7 @@ function traceValidator(
   return new Validator(specification, logs, 0, {
     areWhole: true,
     foreign: openLog(cwd, path, onNote),
+    skip: job.skip,
   });
 }
 
@@ -211,8 +214,9 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   // A server that has written nothing has not started yet.
   const empty = logs.find((path) => firstLine(cwd, path) === undefined);
   if (empty !== undefined) return notChecked(request, `${empty} is empty`);
-  const { oneBehaviour: _, ...ordinary } = request.ordinary ?? {};
-  if (Object.values(ordinary).some((value) => value !== undefined))
+  const { oneBehaviour: _, skip, ...ordinary } = request.ordinary ?? {};
+  const misplaced = [...Object.values(ordinary), from === undefined ? skip : undefined];
+  if (misplaced.some((value) => value !== undefined))
     throw usageError(
       'Options such as --field, --skew and --unlogged need an ordinary log and --spec, not a trace log or --from',
     );
@@ -329,6 +333,7 @@ async function validateForeign(
     group: 0,
     constants: foreignConstants(processes),
     foreign: processes,
+    skip: request.ordinary?.skip,
     acceptances: request.acceptances,
   };
   const groups = await validateAll([job], request);

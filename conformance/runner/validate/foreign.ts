@@ -7,7 +7,7 @@
  * - `TraceLines(x)`: line x as a sequence of lines in our format. The result may depend on the
  *   state.
  * - `TraceEventName(x)` (optional): the event's name, for the error message if the module does not
- *   understand the line.
+ *   understand the line. A skipped line without a name is a gap.
  * - `TraceTimes` (optional): the names of the fields that contain times, which are then counted
  *   from the start of the log.
  */
@@ -66,6 +66,14 @@ export function eventName(
 ): string | undefined {
   const name = spec.has(EVENT) ? orUndefined(() => spec.told(EVENT, data, state)) : undefined;
   return typeof name === 'string' ? name : undefined;
+}
+
+/**
+ * Whether a module that names its events finds none in a line. Any other line that a module skips
+ * is one that its author has excluded.
+ */
+export function isNoEvent(spec: Specification, state: State, line: ObjectLine): boolean {
+  return spec.has(EVENT) && eventName(spec, state, line) === undefined;
 }
 
 /**

@@ -33,11 +33,11 @@ function namedGap(kind: GapKind, name: string, text: string, { accept }: Accepta
 
 /** @param logs the files of the run */
 export function gapsOf(
-  { remainder, omissions, streams = [], properties }: ValidationResult,
+  { remainder, messages = [], omissions, streams = [], properties }: ValidationResult,
   logs: readonly string[],
   given: Acceptances,
 ): readonly Gap[] {
-  const { uncompared = [], timeGoesBackAt } = remainder ?? {};
+  const { uncompared = messages, timeGoesBackAt } = remainder ?? {};
   const [file = ''] = logs;
   const setback = `the order of ${file}, whose time goes back at line ${timeGoesBackAt} (--server merges the lines of several servers)`;
   // A verdict shows only the first gaps, and a lost event must be among them.

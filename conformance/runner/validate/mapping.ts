@@ -17,6 +17,7 @@ import {
   PREFIX,
   withoutFirstWord,
 } from './text/prefixes.ts';
+import { type RepeatedKey, repeatText } from './text/repeated-keys.ts';
 
 export interface MappingOptions {
   /**
@@ -239,6 +240,26 @@ export class Mapping {
 
   read(line: LoggerLine): MappedLine {
     const fields = this.fieldsOf(line);
+    const mapped = this.readFields(fields);
+    const repeated = line.repeated?.find((one) => this.matters(one, fields, mapped));
+    return repeated === undefined ? mapped : { ...NOTHING, problem: repeatText(repeated) };
+  }
+
+  /** Whether another value of a repeated key would give the line another meaning. */
+  private matters(
+    { path, values }: RepeatedKey,
+    fields: ReadonlyMap<string, Json>,
+    { action, seen, left }: MappedLine,
+  ): boolean {
+    const around = path.map((_, i) => path.slice(0, i + 1).join('.'));
+    const field = around.findLast((one) => fields.has(one)) ?? '';
+    if (this.actions.has(action ?? '') || seen.length > 0) return !left.has(field);
+    // The last value may have hidden an event.
+    const isRead = this.actionPaths.some((one) => `${one}.`.startsWith(`${field}.`));
+    return isRead && values.some(this.mentionsAction);
+  }
+
+  private readFields(fields: ReadonlyMap<string, Json>): MappedLine {
     const logged = this.loggedIn(fields);
     const action = this.actionOf(logged?.name);
     const signature = this.actions.get(action ?? '');

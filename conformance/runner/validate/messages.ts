@@ -38,17 +38,19 @@ function spaced(text: string): string {
   return text.replace(/[\s\p{C}]+/gu, ' ').trim();
 }
 
+type ActionNames = Pick<Mapping, 'isAction' | 'mentionsAction' | 'isActionPath'>;
+
 /** Names the lines of one file, in their order. */
 export class MessageNames {
-  private readonly mapping: Mapping;
+  private readonly mapping: ActionNames;
   private previous = '';
 
-  constructor(mapping: Mapping) {
+  constructor(mapping: ActionNames) {
     this.mapping = mapping;
   }
 
   /** @returns '' if the line has only a logger's own fields, and no message */
-  of({ data, prefix }: LoggerLine, { logged }: MappedLine): string {
+  of({ data, prefix }: LoggerLine, { logged }: Pick<MappedLine, 'logged'>): string {
     const isFrame = data === undefined && (FRAME.test(prefix) || this.isUnderFrame(prefix));
     this.previous = prefix;
     if (isFrame) return STACK_TRACE;

@@ -163,5 +163,7 @@ export interface ValidationResult {
   readonly properties?: ConfiguredChecks;
   readonly omissions?: Omissions;
   readonly remainder?: Remainder;
+  /** The lines of a foreign log that are no events. */
+  readonly messages?: readonly Uncompared[];
   readonly streams?: readonly StreamSummary[];
 }

@@ -22,7 +22,8 @@ import type { Fields } from '../adapters/contract/contract.ts';
 import { propertyTitle } from '../project/properties.ts';
 import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
-import { eventName, foreignTurn, timeFields } from './foreign.ts';
+import { eventName, foreignTurn, isNoEvent, timeFields } from './foreign.ts';
+import { ForeignMessages } from './foreign-messages.ts';
 import { matches } from './json.ts';
 import type { Event, Log, Turn } from './log.ts';
 import { type Near, Network } from './network.ts';
@@ -88,6 +89,8 @@ export interface ValidatorOptions extends Limits {
   readonly areWhole?: boolean;
   /** A log in another format, which all processes share. */
   readonly foreign?: LogSource;
+  /** The messages of its lines that are no events. */
+  readonly skip?: readonly string[] | undefined;
   /** Called for each explained event, in the order of the behaviour that is found. */
   readonly onExplained?: ((explained: ExplainedEvent) => void) | undefined;
 }
@@ -122,8 +125,9 @@ export class Validator {
   private state: State;
   private events = 0;
   private readonly known: Set<string> = new Set();
-  /** The lines of a foreign log that the module skipped. */
+  /** The events of a foreign log that the module skipped. */
   private readonly skipped: { count: number; first: number } = { count: 0, first: 0 };
+  private readonly messages: ForeignMessages;
   private onExplained: ValidatorOptions['onExplained'];
   /**
    * For each turn, the number of leading events whose messages have been found. A blocked turn is
@@ -141,6 +145,7 @@ export class Validator {
     this.group = group;
     this.state = spec.initial;
     this.options = { ...LIMITS, ...options };
+    this.messages = new ForeignMessages(this.options.skip ?? []);
     this.onExplained = this.options.onExplained;
     this.renewAt = spec.heap.count + this.options.garbage;
     this.times = new RelativeTimes(timeFields(spec));
@@ -185,7 +190,14 @@ export class Validator {
     const isOnlyBehaviour =
       !this.isAmbiguous && (this.processes.length < 2 || foreign !== undefined);
     const properties = { ...this.checks.summary(), isOnlyBehaviour };
-    return { ...outcome, events: this.events, actions: this.actions, properties };
+    const { events, actions, messages } = this;
+    return {
+      ...outcome,
+      events,
+      actions,
+      properties,
+      ...(foreign && { messages: messages.uncompared }),
+    };
   }
 
   /** @throws Stuck if the initial state violates a property */
@@ -265,8 +277,7 @@ export class Validator {
     if (value === undefined) return false;
     const turn = this.meaningOf(value);
     if (turn === undefined) {
-      this.skipped.count += 1;
-      this.skipped.first ||= value.line;
+      this.skip(value);
       return true;
     }
     const process = this.processes.find(({ log }) => log.header.process === turn.process);
@@ -281,6 +292,15 @@ export class Validator {
     process.turn = undefined;
     if (this.spec.heap.count > this.renewAt) this.renew();
     return true;
+  }
+
+  private skip(line: ObjectLine): void {
+    if (isNoEvent(this.spec, this.state, line))
+      this.messages.add(this.options.foreign?.name ?? '', line);
+    else {
+      this.skipped.count += 1;
+      this.skipped.first ||= line.line;
+    }
   }
 
   private meaningOf(line: ObjectLine): ReturnType<typeof foreignTurn> {

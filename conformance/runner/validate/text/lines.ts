@@ -12,6 +12,7 @@ import {
 } from '../../../checker/index.ts';
 import { attempt, GZIP, hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
 import { type Fields, isFields, type Json } from '../../adapters/contract/contract.ts';
+import { repeatedKeys, repeatText } from './repeated-keys.ts';
 
 export interface LogSource {
   /** The log's name in reports, usually the path of the file. */
@@ -71,7 +72,8 @@ export function* objectLines(
     line += 1;
     if (text.trim() === '') continue;
     if (line === 1) refuseCompressed(source, text);
-    const data = format.shortcut?.(text) ?? parsed(text);
+    const short = format.shortcut?.(text);
+    const data = short ?? parsed(text);
     if (torn !== undefined) {
       if (data === undefined || format.followsCrash?.(data) !== true)
         throw refusal(source, torn, 'is not a JSON object, and it is not the last one');
@@ -81,7 +83,7 @@ export function* objectLines(
     if (data === undefined && isFirst && format.notALog !== undefined) throw format.notALog();
     isFirst = false;
     if (data === undefined && isUnfinished(text)) torn = line;
-    else yield objectLine(source, line, text, data);
+    else yield objectLine(source, line, text, data, short === undefined);
   }
   if (torn === undefined) return;
   if (torn < line)
@@ -93,15 +95,19 @@ export function* objectLines(
   noteTorn(source, torn);
 }
 
+/** @param isWhole false if `data` is only the result of a shortcut */
 function objectLine(
   source: LogSource,
   line: number,
   text: string,
   data: Fields | undefined,
+  isWhole: boolean,
 ): ObjectLine {
   if (hasInvalidBytes(text)) throw refusal(source, line, NOT_UTF8);
   if (data === undefined) throw refusal(source, line, 'is not a JSON object');
   if (isDeepLine(text, data)) throw refusal(source, line, `is ${TOO_DEEP}`);
+  const [repeated] = isWhole ? repeatedKeys(text, data) : [];
+  if (repeated !== undefined) throw refusal(source, line, repeatText(repeated));
   return { line, data };
 }
 

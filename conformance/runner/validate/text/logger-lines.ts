@@ -7,6 +7,7 @@ import { hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
 import type { Fields } from '../../adapters/contract/contract.ts';
 import { printedLines } from './containers.ts';
 import { endOfObject, isDeepLine, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
+import { type RepeatedKey, repeatedKeys } from './repeated-keys.ts';
 
 export interface LoggerLine {
   /** The 1-based line number. */
@@ -23,6 +24,8 @@ export interface LoggerLine {
    * process goes on writing in the same line.
    */
   readonly isTorn?: true;
+  /** The keys for which `data` has only the last of several values. */
+  readonly repeated?: readonly RepeatedKey[] | undefined;
 }
 
 type Content = Omit<LoggerLine, 'line'>;
@@ -81,7 +84,13 @@ export function* loggerLines(
     else if (typeof content === 'string') throw refuse(line, content);
     else if (isDeepLine(text, content.data)) throw refusal(source, line, `is ${TOO_DEEP}`);
     else {
-      const found = { line, data: content.data, prefix: stamp + content.prefix };
+      const { repeated = [], ...parts } = content;
+      const found = {
+        ...parts,
+        line,
+        prefix: stamp + parts.prefix,
+        ...(repeated.length > 0 && { repeated }),
+      };
       if (text.trimEnd().endsWith('{')) opening = found;
       else yield found;
     }
@@ -131,7 +140,9 @@ class TextReader {
 
   read(raw: string, data: Fields | undefined): Content | Cause {
     const content =
-      data === undefined ? this.contentOf(raw.replace(COLOUR, '').trimEnd()) : { data, prefix: '' };
+      data === undefined
+        ? this.contentOf(raw.replace(COLOUR, '').trimEnd())
+        : { data, prefix: '', repeated: repeatedKeys(raw, data) };
     const isText = typeof content !== 'string' && content.data === undefined;
     this.previous = isText ? content.prefix : '';
     this.isInError &&= isText && this.depth > 0;
@@ -163,7 +174,7 @@ class TextReader {
     const cause = this.causeIn(outside, data !== undefined);
     if (cause !== undefined) return cause;
     if (last !== undefined && data !== undefined)
-      return { data, prefix: text.slice(0, -last.length) };
+      return { data, prefix: text.slice(0, -last.length), repeated: repeatedKeys(last, data) };
     this.countBraces(outside);
     this.isInError ||= text.endsWith(' {') && text.includes('    at ');
     return plain;
