@@ -13,6 +13,7 @@ import {
 } from '../../runner/index-node.ts';
 import { git, isFolder } from '../../support/index-node.ts';
 import { foldersAbove, type Installation, installationFor } from './installation.ts';
+import { replayTestsIn } from './replay-tests.ts';
 
 /** All paths are relative to the root of the repository. */
 export interface Survey {
@@ -22,6 +23,8 @@ export interface Survey {
   /** The same folder, if `check` would run any configuration in it. */
   readonly models: string | undefined;
   readonly bindings: readonly FoundBinding[];
+  /** The folders whose `npm test` runs replay tests. */
+  readonly tested: readonly string[];
   readonly installation: Installation;
   /** What the workflow leaves out, or would fail on. */
   readonly notes: readonly string[];
@@ -74,13 +77,16 @@ export function survey(folder: string): Survey {
   const { bindings, leftOut } = bindingsAmong(root, [...files]);
   notes.push(...leftOut.map((note) => `${note} Add a step that runs your tests.`));
   const bindingFiles = bindings.map(({ file }) => file);
-  const installation = installationFor({ root, files: all }, configs, bindingFiles, notes);
+  const tests = replayTestsIn(root, files, all);
+  const importers = [...bindingFiles, ...tests.map(({ file }) => file)];
+  const installation = installationFor({ root, files: all }, configs, importers, notes);
   const part = git(folder, ['rev-parse', '--show-prefix']).replace(/\/?\n$/, '') || '.';
   return {
     root,
     folder: part,
     models: isChecked ? part : undefined,
     bindings,
+    tested: [...new Set(tests.map((one) => one.folder))],
     installation,
     notes,
   };

@@ -56,6 +56,9 @@ export function workflowFor(folder: string, parsed: readonly string[]): Workflow
       : [
           `Runs ${commands} on every binding ${below(found.folder)}, today in ${listOf(bindings.map(({ file }) => file))}`,
         ]),
+    ...found.tested.map(
+      (one) => `Runs npm test in ${one === '.' ? 'the repository' : one}, for its replay tests`,
+    ),
     ...(needsCopy ? [`Installs Lockstep from ${COPY}, ${copy}`] : []),
     ...found.notes.map((note) => `Warning: ${note}`),
   ];
@@ -72,7 +75,7 @@ function below(folder: string): string {
 
 /** No row lists models or bindings, so the workflow also runs those that are added later. */
 function workflowText(
-  { root, folder, models, bindings, installation }: Survey,
+  { root, folder, models, bindings, installation, tested }: Survey,
   parsed: readonly string[],
 ): string {
   const { nodeFile, needsBun, steps, action } = installation;
@@ -104,16 +107,18 @@ function workflowText(
     CHECKS: checks,
     FOLDER: [`working-directory: ${scalar(folder)}`],
     INSTALL: install,
+    TESTS: tested.flatMap((one) => stepLines({ folder: one, commands: ['npm test'] })),
     ACTION: [`- uses: ${scalar(action)}`],
     BRANCHES: [`branches: [${main === undefined ? 'main, master' : scalar(main)}]`],
   };
   const [template] = templateFiles('ci');
-  const [always = '', review = ''] = template?.text.split(/(?=\n {2}review:)/) ?? [];
-  return (hasReview ? always + review : always).replace(
-    /^( *)%(\w+)%\n/gm,
-    (_, indent: string, name: string) =>
+  const [always = '', tests = '', review = ''] =
+    template?.text.split(/(?=\n {2}(?:# Replay tests|review:))/) ?? [];
+  return [always, tested.length > 0 ? tests : '', hasReview ? review : '']
+    .join('')
+    .replace(/^( *)%(\w+)%\n/gm, (_, indent: string, name: string) =>
       (lines[name] ?? []).map((line) => `${indent}${line}\n`).join(''),
-  );
+    );
 }
 
 function row(name: string, run: string, folder: string, path: string): string {

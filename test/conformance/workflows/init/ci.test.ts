@@ -188,3 +188,20 @@ it.each([
   });
   expect(folder.list()).toEqual(before);
 });
+
+it.each([
+  ['has a job that runs', { test: 'vitest run' }, [['npm test', 'web']]],
+  ['has no job for', {}, undefined],
+])('the workflow %s replay tests, with the scripts %j', async (_, scripts, expected) => {
+  await init({
+    ...model('web/spec'),
+    'web/package.json': JSON.stringify({ ...JSON.parse(manifest('github:a/b')), scripts }),
+    'web/binding.ts': LIVE,
+    'web/test/replay.test.ts':
+      "import { replayTests } from 'lockstep-consensus/vitest';\nreplayTests(one, 'traces');",
+  });
+  const { tests, review } = parse(folder.read(PATH)).jobs;
+  const commandOf = (step: Record<string, string>) => [step.run?.trim(), step['working-directory']];
+  expect(tests?.steps.slice(-1).map(commandOf)).toEqual(expected);
+  expect(review).toBeDefined();
+});
