@@ -146,6 +146,7 @@ export {
   obstacleOf,
   reviewGaps,
   unreachedIn,
+  unusedData,
 } from './review/verdict.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { generateTypes } from './tla-to-ts/emit.ts';

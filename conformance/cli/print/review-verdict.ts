@@ -27,6 +27,7 @@ import {
   type Review,
   reviewGaps,
   unreachedIn,
+  unusedData,
 } from '../../workflows/index.ts';
 
 /** A line of the verdict names this many actions. The JSON lists them all. */
@@ -138,7 +139,7 @@ function claimOf(review: Review): Claim {
       'TESTED',
       'No fault was found, but steps may have changed. This is not exhaustive.',
     );
-  if (unreachedIn(review).length > 0)
+  if (unreachedIn(review).length + unusedData(review).length > 0)
     return tested(
       'TESTED',
       'No change was found in the code that models run. This is not exhaustive.',

@@ -34,13 +34,21 @@ export interface InputDoubts {
   readonly stale?: string | undefined;
   /** The reason why the two versions may have read one file, in which they should differ. */
   readonly shared?: string | undefined;
+  /** The changed data files that a version has read from its own copy. */
+  readonly dataRead?: readonly string[];
 }
 
 export function inputDoubts(watched: Watched): Promise<InputDoubts> {
   return withUses((uses) => ({
     stale: staleInput(watched, uses),
     shared: sharedInput(watched, uses),
+    dataRead: dataRead(watched, uses),
   }));
+}
+
+function dataRead({ snapshots, data }: Watched, { all }: Uses): readonly string[] {
+  const paths = all.flatMap(({ real }) => snapshots.flatMap((root) => pathIn(root, real) ?? []));
+  return data.filter((path) => paths.includes(path));
 }
 
 function staleInput(watched: Watched, uses: Uses): string | undefined {

@@ -160,6 +160,8 @@ export interface ModelReview {
   readonly cannotRun?: true;
   /** The probes in changed code that the model's thread has reached. */
   readonly reached?: readonly number[] | undefined;
+  /** The changed data files that it has read, relative to the root. */
+  readonly dataRead?: readonly string[];
   readonly changes: readonly ModelChange[];
   /** Identifies the steps of each version's code, for a comparison with another thread. */
   readonly hashes: { readonly before?: string | undefined; readonly after?: string | undefined };

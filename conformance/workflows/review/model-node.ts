@@ -79,12 +79,13 @@ async function reviewed(
   };
 }
 
-async function withDoubts(job: ModelJob, found: ModelReview): Promise<ModelReview> {
+async function withDoubts(job: ModelJob, review: ModelReview): Promise<ModelReview> {
   const { watched } = job;
   // Listing the files that a thread has used takes as long as a small check.
-  if (found.refuted > 0 && watched?.stale.length === 0) return found;
+  if (review.refuted > 0 && watched?.stale.length === 0) return review;
 
-  const { stale, shared } = watched === undefined ? {} : await inputDoubts(watched);
+  const { stale, shared, dataRead = [] } = watched === undefined ? {} : await inputDoubts(watched);
+  const found = { ...review, dataRead: [...(review.dataRead ?? []), ...dataRead] };
   if (stale !== undefined) return { ...found, stale, awaitsComparison: false };
   // The doubts below concern only the comparison of the versions.
   if (found.unread !== undefined || job.look !== undefined) return found;

@@ -15,6 +15,7 @@ import type { Untaken } from '../conform/model-report.ts';
 import { OWN_ENTRY } from './affected-node.ts';
 import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
+import { editedData } from './edited-data-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { loadVersions } from './load-node.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
@@ -48,6 +49,8 @@ export interface Review
   readonly neverTaken: readonly Untaken[];
   /** The changed branches that no model has run, even if the review has ended early. */
   readonly unreached: readonly Unreached[];
+  /** The edited files that the code has read without an import. */
+  readonly editedData: readonly string[];
   /** Set by `--accept`. */
   readonly accepted?: AcceptedNames | undefined;
   /** The file of bindings, if the change has edited it. */
@@ -159,6 +162,9 @@ export async function runReview(
         ...one,
         file: repository.fromHere(one.file),
       })),
+      editedData: editedData(repository, range, plan.after, models).map((file) =>
+        repository.fromHere(file),
+      ),
       editedBindings:
         plan.changed.some(({ file }) => file === entry) && !models.every(({ isNew }) => isNew)
           ? repository.fromHere(entry)

@@ -69,7 +69,18 @@ export function reviewGaps(review: Review): readonly Gap[] {
     const reason = violated ? 'which no longer holds' : unchecked && `because ${unchecked}`;
     return reason ? gap('weakened', name, `${subject}, ${reason}`, acceptance) : [];
   });
-  return [...weakened, ...uncompared, ...unreached];
+  const inData = unusedData(review).map((file): Gap => {
+    const text = `the edit of ${file}, because the code reads that file, but no model shows a change`;
+    return { ...gap('unreached', file, text, acceptance), label: 'UNREACHED' };
+  });
+  return [...weakened, ...uncompared, ...unreached, ...inData];
+}
+
+/** No probe can tell which part of a file the code uses, so only a change shows that it matters. */
+export function unusedData(review: Review): readonly string[] {
+  const { models, editedData, isQuick } = review;
+  const isSame = models.every(({ complete, changes }) => complete && changes.length === 0);
+  return isSame && !isQuick ? editedData : [];
 }
 
 /** The properties that the change has removed or edited, each with its worst result. */
