@@ -32,6 +32,7 @@ export { importBindings } from './loader/import-bindings.ts';
 export { importFile } from './loader/import-file.ts';
 export { importsIn, type Resolve, Resolver } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
+export { refuseUnexported } from './loader/unexported.ts';
 export { acceptanceOf } from './project/acceptance.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
 export {

@@ -9,6 +9,7 @@ import { usageError } from '../../checker/index.ts';
 import {
   BINDING_FILES,
   bindingFileIn,
+  type FoundBinding,
   isBindingFile,
   isInLockstep,
   type Report,
@@ -26,6 +27,7 @@ import {
 import { specDocument, specReport, specText } from '../print/spec-mutation.ts';
 import { type AcceptFlag, acceptOption } from '../shared/accept.ts';
 import { cacheOption, withCache } from '../shared/cache.ts';
+import { forEachBinding, severalBindings } from '../shared/each-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import {
@@ -61,7 +63,7 @@ export function registerMutate(program: Command, host: Host): void {
     )
     .argument(
       '[target]',
-      `${MODEL_NAMES} (${catalogues.map((c) => c.protocol).join(', ')}); or all. For a module or a configuration, the specification is mutated (default: the project's binding; in Lockstep's repository, all)`,
+      `${MODEL_NAMES} (${catalogues.map((c) => c.protocol).join(', ')}); or all. For a module or a configuration, the specification is mutated (default: the project's bindings; in Lockstep's repository, all)`,
     )
     .addOption(
       new Option('--only <ids>', 'plant only these mutants, such as X1,X2')
@@ -116,42 +118,59 @@ export function registerMutate(program: Command, host: Host): void {
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(
-      async (
-        subject: string | undefined,
-        flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string },
-      ) => {
-        const target = subject ?? (await defaultTarget(host.io, flags));
-        if (flags.specification === true && flags.generated === true)
-          throw usageError('--generated and --specification cannot be used together');
-        if (flags.trustKnown === true && (flags.generated !== true || isBindingFile(target)))
-          throw usageError("--trust-known needs --generated, and one of Lockstep's protocols");
-        const specification =
-          flags.specification === true || (await namesSpecification(host.io.cwd, target));
-        if (specification && flags.generated === true)
-          throw usageError('--generated applies only to code');
-        const isGenerated = !specification && (flags.generated === true || isBindingFile(target));
-        if (isGenerated && flags.verdictsOnly === true)
-          throw usageError('--verdicts-only does not apply to generated mutants of code');
-        if (flags.files !== undefined && (specification || !isBindingFile(target)))
-          throw usageError(
-            '--files applies only to the code of a binding; a specification has --modules',
-          );
-        const misplaced = forSpecifications.find(
-          (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
-        );
-        if (!specification && misplaced !== undefined)
-          throw usageError(
-            `${misplaced.long} applies only to a specification: name one, or add --specification`,
-          );
-        host.exit(
-          await withCache(host.io, flags.cache, (cache) =>
-            mutate(host, target, { ...flags, specification, cache }),
-          ),
-        );
-      },
-    );
+    .action(async (subject: string | undefined, flags: TypedFlags) => {
+      const misplaced = forSpecifications.find(
+        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+      );
+      const run = (one: Host, target: string): Promise<number> =>
+        checkedMutate(one, target, flags, misplaced);
+      const isPlain = (subject ?? flags.only ?? flags.files) === undefined;
+      const isSupported = ({ file, isKit }: FoundBinding): boolean =>
+        !isKit && (flags.specification === true || !file.endsWith('.json'));
+      const files = isPlain ? await severalBindings(host, isSupported) : undefined;
+      host.exit(
+        await (files === undefined
+          ? run(host, subject ?? (await defaultTarget(host.io, flags)))
+          : forEachBinding(host, files, [], run)),
+      );
+    });
   for (const option of forSpecifications) command.addOption(option);
+}
+
+type TypedFlags = Omit<MutateFlags, 'cache'> & { readonly cache?: string };
+
+/**
+ * Refuses the options that do not suit the target, and then mutates it.
+ * @param misplaced a given option that applies only to specifications
+ */
+async function checkedMutate(
+  host: Host,
+  target: string,
+  flags: TypedFlags,
+  misplaced: Option | undefined,
+): Promise<number> {
+  if (flags.specification === true && flags.generated === true)
+    throw usageError('--generated and --specification cannot be used together');
+  if (flags.trustKnown === true && (flags.generated !== true || isBindingFile(target)))
+    throw usageError("--trust-known needs --generated, and one of Lockstep's protocols");
+  const specification =
+    flags.specification === true || (await namesSpecification(host.io.cwd, target));
+  if (specification && flags.generated === true)
+    throw usageError('--generated applies only to code');
+  const isGenerated = !specification && (flags.generated === true || isBindingFile(target));
+  if (isGenerated && flags.verdictsOnly === true)
+    throw usageError('--verdicts-only does not apply to generated mutants of code');
+  if (flags.files !== undefined && (specification || !isBindingFile(target)))
+    throw usageError(
+      '--files applies only to the code of a binding; a specification has --modules',
+    );
+  if (!specification && misplaced !== undefined)
+    throw usageError(
+      `${misplaced.long} applies only to a specification: name one, or add --specification`,
+    );
+  return withCache(host.io, flags.cache, (cache) =>
+    mutate(host, target, { ...flags, specification, cache }),
+  );
 }
 
 /** Parses a list such as "X1,X2". */

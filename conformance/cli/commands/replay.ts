@@ -29,6 +29,7 @@ import {
 import { engineFailed } from '../print/check.ts';
 import { statusLine } from '../print/progress.ts';
 import { acceptOption } from '../shared/accept.ts';
+import { forEachBinding, severalBindings } from '../shared/each-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { configOption, constantOption, MODEL_NAMES, modelOption } from '../shared/model-options.ts';
 import { jsonOption, positiveInteger } from '../shared/options.ts';
@@ -108,9 +109,15 @@ export function registerReplay(program: Command, host: Host): void {
     .addOption(reporterOption())
     .addOption(reportOption())
     .addHelpText('after', HELP)
-    .action(async (_: unknown, __: unknown, flags: ReplayFlags, { args }: Command) =>
-      host.exit(await replay(host, args, flags)),
-    );
+    .action(async (_: unknown, __: unknown, flags: ReplayFlags, { args }: Command) => {
+      const files =
+        args.length > 0 ? undefined : await severalBindings(host, ({ isKit }) => !isKit);
+      host.exit(
+        await (files === undefined
+          ? replay(host, args, flags)
+          : forEachBinding(host, files, [], (one, file) => replay(one, [file], flags))),
+      );
+    });
 }
 
 async function replay(host: Host, args: readonly string[], typed: ReplayFlags): Promise<number> {

@@ -1,4 +1,4 @@
-/** Runs `conform` or `review` for each file of bindings that a project has. */
+/** Runs a command for each file of bindings that a project has. */
 
 import { exitCodeOf, TlaError, usageError } from '../../checker/index.ts';
 import {
@@ -11,12 +11,16 @@ import {
 } from '../../runner/index.ts';
 import {
   bindingFileIn,
+  bindingsBelow,
+  type FoundBinding,
   type FoundBindings,
+  isInLockstep,
   joined,
   problemFinding,
   type Report,
 } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
+import { filesToRun } from '../../workflows/index.ts';
 import { EXIT, type Host, type Io } from './host.ts';
 import { pageStyle } from './page-style.ts';
 
@@ -36,6 +40,24 @@ export function isOnlyUsualBinding(io: Io, { bindings, leftOut }: FoundBindings)
   for (const note of leftOut) io.err(`Note: ${note}\n`);
   const usual = bindingFileIn(io.cwd);
   return bindings.every(({ file }) => file === `./${usual}`);
+}
+
+/**
+ * The files for a plain `replay` or `mutate`, if the project has several.
+ * @param isSupported whether the command can run a file. The others get a note.
+ */
+export async function severalBindings(
+  { io, argv }: Host,
+  isSupported: (found: FoundBinding) => boolean,
+): Promise<readonly string[] | undefined> {
+  if (isInLockstep(io.cwd) || argv.some((word) => OF_ONE_BINDING.test(word))) return undefined;
+  const found = await filesToRun(io.cwd, bindingsBelow(io.cwd).bindings);
+  if (found.length < 2) return undefined;
+
+  for (const { file } of found.filter((one) => !isSupported(one)))
+    io.err(`Note: ${file} is left out, because \`${argv[0]}\` cannot run its kind of binding.\n`);
+  const files = found.filter(isSupported).map(({ file }) => file);
+  return files.length === 0 ? undefined : files;
 }
 
 /**

@@ -3,11 +3,13 @@
  * computes the specification's variables from a state of the code, and a table that maps the code's
  * actions to the specification's steps. The rest of the runner is generic.
  */
+
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../checker/index.ts';
 import { type Accepted, checkedAcceptances } from '../notes/gaps.ts';
 import type { ActionOf } from './cast.ts';
 import type { Coroutine } from './coroutine.ts';
+import { recorded } from './made-bindings.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Wide } from './wide.ts';
 
@@ -290,7 +292,7 @@ export function anyBinding<S, A extends Tagged, V extends string = string>(
     binding.source === undefined
       ? { ...binding, source: (name: string) => ({ file: '', name }) }
       : binding;
-  return {
+  return recorded({
     protocol,
     part,
     relation,
@@ -300,7 +302,7 @@ export function anyBinding<S, A extends Tagged, V extends string = string>(
     ...(accept && { accept }),
     madeAt: new Error('here').stack,
     open: (use) => use(complete),
-  };
+  });
 }
 
 /** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */

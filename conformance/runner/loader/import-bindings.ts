@@ -6,6 +6,7 @@ import { liveBinding } from '../adapters/binding/binding.ts';
 import type { Command } from '../adapters/binding/options.ts';
 import { traceBinding } from '../adapters/binding/trace-binding.ts';
 import type { AnyBinding } from '../compare/binding.ts';
+import { madeBindings } from '../compare/made-bindings.ts';
 import { importFile } from './import-file.ts';
 
 type Kit = (options: Command) => AnyBinding;
@@ -19,6 +20,8 @@ export async function importBindings(
   path: string,
   kit?: Kit,
 ): Promise<Readonly<Record<string, unknown>>> {
+  // This starts the record that `refuseUnexported` reads.
+  madeBindings();
   if (!path.endsWith('.json')) return importFile(resolve(cwd, path));
   return { binding: { ...jsonBinding(cwd, path, kit), jsonFile: resolve(cwd, path) } };
 }

@@ -15,6 +15,7 @@ import {
   isInLockstep,
   modelsOf,
   packageRoot,
+  refuseUnexported,
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
@@ -100,6 +101,7 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
     throw withHint(usageError(`${path} exports no binding; ${whatToExport(exported)}`), () =>
       bindingsHint(cwd, file),
     );
+  refuseUnexported(cwd, file);
   return { bindings: found, root: dirname(file) };
 }
 
