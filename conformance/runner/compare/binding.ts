@@ -9,7 +9,7 @@ import type { ActionLabel, Program } from '../../checker/index.ts';
 import { type Accepted, checkedAcceptances } from '../notes/gaps.ts';
 import type { ActionOf } from './cast.ts';
 import type { Coroutine } from './coroutine.ts';
-import { recorded } from './made-bindings.ts';
+import { noteMade } from './made-bindings.ts';
 import type { Plain, Tla, TlaValue } from './tla.ts';
 import type { Wide } from './wide.ts';
 
@@ -292,7 +292,7 @@ export function anyBinding<S, A extends Tagged, V extends string = string>(
     binding.source === undefined
       ? { ...binding, source: (name: string) => ({ file: '', name }) }
       : binding;
-  return recorded({
+  const erased: AnyBinding = {
     protocol,
     part,
     relation,
@@ -301,8 +301,14 @@ export function anyBinding<S, A extends Tagged, V extends string = string>(
     ...(wide && { wide }),
     ...(accept && { accept }),
     madeAt: new Error('here').stack,
-    open: (use) => use(complete),
-  });
+    open(use) {
+      made.isOpened = true;
+      return use(complete);
+    },
+  };
+  const made = { binding: erased, isOpened: false };
+  noteMade(made);
+  return erased;
 }
 
 /** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */

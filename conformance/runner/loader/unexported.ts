@@ -1,7 +1,7 @@
 /** Refuses a file that makes a binding and forgets to export it, because it would never run. */
 import { realpathSync } from 'node:fs';
 import { usageError } from '../../checker/index.ts';
-import { titleOf } from '../compare/binding.ts';
+import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { madeBindings } from '../compare/made-bindings.ts';
 import { callersOf } from '../project/binding-errors.ts';
 import { typedPath } from '../project/folder.ts';
@@ -13,7 +13,7 @@ import { typedPath } from '../project/folder.ts';
  */
 export function refuseUnexported(cwd: string, file: string): void {
   const real = realpathSync(file);
-  for (const { binding, isOpened } of madeBindings()) {
+  for (const { binding, isOpened } of madeBindings<AnyBinding>()) {
     const call = isOpened ? undefined : callersOf(binding).at(-1);
     if (call !== undefined && realpathSync(call.file) === real)
       throw usageError(

@@ -1,4 +1,6 @@
-/** Keeps account of the lines of a foreign log that are no events, as `Inventory` does elsewhere. */
+/**
+ * Keeps account of the lines of a foreign log that are no events, as `Inventory` does elsewhere.
+ */
 import { MAX_UNCOMPARED } from './inventory.ts';
 import { MessageNames, Skipped } from './messages.ts';
 import type { Uncompared } from './result.ts';

@@ -37,7 +37,6 @@ import {
 } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { fairnessOf } from './fairness-node.ts';
-import type { LostProperty } from './job.ts';
 
 /** A difference in what some models check. */
 export interface CheckChange {
@@ -53,6 +52,14 @@ export interface CheckChange {
    */
   readonly mayWeaken: boolean;
   readonly models: readonly string[];
+}
+
+/** An invariant or a property of the old version that the new one has removed or edited. */
+export interface LostProperty {
+  readonly name: string;
+  readonly change: 'removed' | 'edited';
+  /** The old model that lists it, without the title of its binding. */
+  readonly model: string;
 }
 
 /** A value to print, the fingerprint of a formula, or both. */

@@ -5,6 +5,7 @@
 import type { StateLink } from '../../explorer/index.ts';
 import type { DivergenceDocument, Limit, LockstepResult, SpaceTime } from '../../runner/index.ts';
 import type { Change } from './changes.ts';
+import type { LostProperty } from './checks-node.ts';
 import type { Watched } from './inputs-node.ts';
 import type { LinkedModel } from './links-node.ts';
 import type { ShownExample } from './shown-example.ts';
@@ -218,14 +219,6 @@ export interface Violated {
   readonly way: SpaceTime;
   /** Opens the violating state in the explorer. */
   readonly link: StateLink | undefined;
-}
-
-/** An invariant or a property of the old version that the new one has removed or edited. */
-export interface LostProperty {
-  readonly name: string;
-  readonly change: 'removed' | 'edited';
-  /** The old model that lists it, without the title of its binding. */
-  readonly model: string;
 }
 
 /** A lost property, checked against the new specification. */

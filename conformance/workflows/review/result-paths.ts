@@ -1,6 +1,7 @@
 /**
  * Finds the calls whose results two versions must share. It pairs the recorded states of both
- * systems, along the calls that lead to the same variables, and covers these calls with a few paths.
+ * systems, along the calls that lead to the same variables, and covers these calls with a few
+ * paths.
  */
 import { Random } from '../../checker/index.ts';
 import {
@@ -107,7 +108,8 @@ export class PairedCalls {
   }
 
   private stateOf(before: NodeState, after: NodeState): PairedState | undefined {
-    const [old, now] = [merged(before), merged(after)];
+    const old = merged(before);
+    const now = merged(after);
     if (old.own === undefined || now.own === undefined) return undefined;
     const make = (): PairedState => ({ old, now, via: undefined, calls: [] });
     return getOrCompute(this.states, `${old.id} ${now.id}`, make);

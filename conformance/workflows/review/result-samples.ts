@@ -1,6 +1,6 @@
 /**
- * Decides whether two versions return different results, from several runs of the same calls. A part
- * has changed if the versions never give it the same value, unless it is random in both.
+ * Decides whether two versions return different results, from several runs of the same calls. A
+ * part has changed if the versions never give it the same value, unless it is random in both.
  */
 import { type Part, type Parts, WHOLE } from './result-parts-node.ts';
 

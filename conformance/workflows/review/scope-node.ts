@@ -17,11 +17,12 @@ import {
   type CheckChange,
   changedChecks,
   generatedIn,
+  type LostProperty,
   lostProperties,
 } from './checks-node.ts';
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
 import type { Evidence } from './evidence-node.ts';
-import type { LostProperty, Method, ModelJob } from './job.ts';
+import type { Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { OwnCatalogue, ReviewRequest } from './request.ts';
 import type { Both, Ready } from './versions-node.ts';

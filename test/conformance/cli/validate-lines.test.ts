@@ -1,4 +1,6 @@
-/** Lines that `validate` must not pass over: repeated keys, and foreign lines that are no events. */
+/**
+ * Lines that `validate` must not pass over: repeated keys, and foreign lines that are no events.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { Folder, type Ran, spec } from './support.ts';

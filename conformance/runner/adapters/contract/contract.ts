@@ -254,7 +254,9 @@ export interface ResultWatcher {
   /** Selects the numbers that `Math.random` gives to the next system. Checks use 0. */
   readonly seed: number;
   onCreate(system: unknown): void;
-  /** Called when a handler has returned, and when a call that it gave to `world.calls` has ended. */
+  /**
+   * Called when a handler has returned, and when a call that it gave to `world.calls` has ended.
+   */
   onResult(call: Action, value: unknown): void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Finds the keys that a JSON object has several times. Loggers such as slog, zap and pino write them
- * if a child logger has the same field, and `JSON.parse` keeps only the last value.
+ * Finds the keys that a JSON object has several times. Loggers such as slog, zap and pino write
+ * them if a child logger has the same field, and `JSON.parse` keeps only the last value.
  */
 import { attempt, truncate } from '../../../support/index.ts';
 import type { Fields } from '../../adapters/contract/contract.ts';
