@@ -216,7 +216,8 @@ test('a specification selects its own binding, although another has the same fil
   expect(lockstep('conform', 'a/Dial.tla').status).toBe(0);
   expect(lockstep('conform', 'b/Dial.tla').status).toBe(20);
   expect(lockstep('replay', 'b/Dial.tla', '--runs', '1').status).toBe(20);
-  expect(lockstep('mutate').stderr).toContain('./a/dial.mjs, ./b/dial.mjs');
+  expect(lockstep('mutate', '--files', 'a.mjs').stderr).toContain('./a/dial.mjs, ./b/dial.mjs');
+  expect(lockstep('replay', '--runs', '1').stdout).toContain('./b/dial.mjs: exit code 20');
 });
 
 test('--quiet keeps the verdict and the exit code of a difference, and --runs samples', () => {
