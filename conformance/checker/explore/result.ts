@@ -74,7 +74,7 @@ export interface VacuityWarning {
   readonly property: string;
   readonly message: string;
   readonly loc: Loc;
-  /** Opaque ids of the untested parts. Another model tests them if its `testedParts` has them all. */
+  /** Opaque ids of the untested parts, which another model may have in its `testedParts`. */
   readonly parts?: readonly string[];
   /**
    * True if another part of the property was tested, and false if none was. It is absent if the

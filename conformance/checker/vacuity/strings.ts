@@ -21,7 +21,7 @@ export class Strings {
     this.model = model;
   }
 
-  /** Whether the behaviour cannot make this string, and the modules contain it in one place only. */
+  /** Whether the behaviour cannot make this string, and the modules contain it only once. */
   isLone(text: string): boolean {
     const { init, next, module, invariants } = this.model;
     const behaviour = [init?.x ?? [], next?.x ?? []].flat();

@@ -1,4 +1,4 @@
-/** What `lockstep conform` concludes about temporal properties, and from several models together. */
+/** How `lockstep conform` judges temporal properties, and several models together. */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Folder, spec } from './support.ts';
 
