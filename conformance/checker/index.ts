@@ -55,6 +55,7 @@ export { type ActionInstance, labelsOfInstance, placeOfAction } from './compile/
 // The compiler.
 export {
   Analysis,
+  hasAssertions,
   hasEffects,
   usesChance,
   usesChanceOrClock,
@@ -97,6 +98,7 @@ export {
   Search,
   type SearchOptions,
 } from './explore/bfs.ts';
+export { budgetOf } from './explore/budget.ts';
 export {
   type CheckOptions,
   checkInParts,

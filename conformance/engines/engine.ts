@@ -90,7 +90,7 @@ export interface ServerAddress {
 
 /** A model to check, with the options for the check. */
 export interface Question
-  extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 'onProgress' | 'onPrint'> {
+  extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 'onProgress' | 'onPrint' | 'budget'> {
   /** `spec` and `config` are absolute paths. */
   readonly spec: string;
   readonly config: string;
@@ -264,11 +264,7 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
     | { readonly itf: ItfTrace; readonly heap: Heap; readonly back?: ItfAction }
     | undefined;
   /** How often each action was taken, and how many new states it found. */
-  readonly actions?: readonly {
-    readonly name: string;
-    readonly generated: number;
-    readonly distinct: number;
-  }[];
+  readonly actions?: CheckResult['actions'];
   /** The state graph, if it was requested and the search was complete. */
   readonly graph?: StateGraph;
   /** The seed, if the run used randomness. */

@@ -69,7 +69,7 @@ export {
   packageRoot,
   typedPath,
 } from './project/folder.ts';
-export { modelsBelow, modulesBelow, NOT_SEARCHED } from './project/folder-models.ts';
+export { modelOf, modelsBelow, modulesBelow, NOT_SEARCHED } from './project/folder-models.ts';
 export { loadInputs, modelInputs, readsData } from './project/inputs.ts';
 export {
   entriesOf,
@@ -84,6 +84,7 @@ export {
   textsOf,
 } from './project/manifest.ts';
 export {
+  type Distance,
   extensionDistance,
   modelOfConfig,
   realPath,
@@ -126,6 +127,7 @@ export {
   countsOf,
   refuseImpossible,
   uncheckedAfter,
+  unmetPrediction,
   verdictOf,
   wrongCounts,
   wrongVerdict,

@@ -131,6 +131,7 @@ export {
 } from './notes/notes.ts';
 export {
   checkGaps,
+  evidenceOf,
   inAlgorithm,
   openVacuity,
   vacuityGaps,
@@ -149,6 +150,13 @@ export {
 } from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
 export {
+  coverersOf,
+  type Evidence,
+  type ModelGap,
+  settled,
+  unfinishedFact,
+} from './project/evidence.ts';
+export {
   commentsOf,
   expectationText,
   expectText,
@@ -157,7 +165,7 @@ export {
   type Mark,
 } from './project/expectation.ts';
 export { type Limits, limitsText } from './project/limits.ts';
-export { hasOverrides, type Overrides } from './project/overrides.ts';
+export { COMMAND_LINE, hasOverrides, type Overrides } from './project/overrides.ts';
 export { propertyTitle, uncheckedProperties } from './project/properties.ts';
 export {
   allowsDeadlock,
@@ -168,6 +176,8 @@ export {
   settingsOf,
   subjectOf,
 } from './project/subject.ts';
+export { ANY_PROPERTY, pastViolationGaps } from './project/unchecked.ts';
+export { isTaken } from './project/untaken.ts';
 export { pureBinding, role } from './pure/binding.ts';
 export type { ClusterState } from './pure/cluster.ts';
 export { each } from './pure/each.ts';
@@ -228,6 +238,7 @@ export {
   type Claim,
   combinedVerdict,
   errorVerdict,
+  gapDocument,
   judge,
   type Outcome,
   stoppedVerdict,

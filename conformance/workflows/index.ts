@@ -1,4 +1,6 @@
 /** The commands and test helpers that combine the other folders. */
+
+export { type ExpectedEnd, expectedEnd } from './check/expected.ts';
 export {
   type FolderPlan,
   planFolder,
@@ -6,7 +8,7 @@ export {
   runFolder,
 } from './check/folder.ts';
 export { checkFolderJob, errorRow, type FolderJob, type Row } from './check/folder-job.ts';
-export { judgedRows } from './check/judged-rows.ts';
+export { judgedRows, withDecidableGaps } from './check/judged-rows.ts';
 export { simulationWords } from './check/limited.ts';
 export { withInnerNames } from './check/names.ts';
 export { type Parsed, parseEach } from './check/parse.ts';
@@ -17,8 +19,8 @@ export {
   seededCommand,
   TLC_PORT,
 } from './check/question.ts';
+export { type SiblingSearch, searchSiblings, withSiblings } from './check/siblings.ts';
 export { checkTask, taskInputs } from './check/task.ts';
-export { untakenGaps } from './check/untaken.ts';
 export { vacuityProblem } from './check/vacuity.ts';
 export { conformReport } from './conform/findings.ts';
 export {
@@ -83,7 +85,13 @@ export {
   type Proposal,
   type TrialContext,
 } from './first-run/proposals.ts';
-export { type Trial, type TrialHost, tryModels, withProposals } from './first-run/trials.ts';
+export {
+  isUndecided,
+  type Trial,
+  type TrialHost,
+  tryModels,
+  withProposals,
+} from './first-run/trials.ts';
 export { projectFrom } from './init/from-spec.ts';
 export { LANGUAGES, type Language, libraryFor } from './init/language.ts';
 export {

@@ -19,7 +19,14 @@ import type { Subject } from '../../conformance/workflows/crosscheck/run.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';
 import { guidedModels, simulationArguments, type WalkModel, walkModels } from '../models/walks.ts';
-import { byApalacheRecord, byExitCode, byModelRecord, bySimulation, type Judge } from './judge.ts';
+import {
+  byApalacheRecord,
+  byExitCode,
+  byModelRecord,
+  bySimulation,
+  byWalks,
+  type Judge,
+} from './judge.ts';
 
 export const PARTS = ['check', 'conform', 'simulate', 'mutate', 'tlc', 'apalache'] as const;
 export type Part = (typeof PARTS)[number];
@@ -101,7 +108,7 @@ function propertyWalks(model: WalkModel, { seed, walks }: Settings): Check {
     name: model.name,
     seed,
     args: simulationArguments(model, walks, seed),
-    judge: byExitCode,
+    judge: byWalks,
   };
 }
 

@@ -67,7 +67,7 @@ export function byModelRecord(expected: Expected): Judge {
   const counts =
     expected.verdict === 'liveness' ? [] : (['generated', 'distinct', 'depth', 'trace'] as const);
   return byDocument((given: CheckDocument) => {
-    const document = despiteEngineGaps(given);
+    const document = despiteCoveredGaps(given);
     const found = { ...document, trace: document.trace?.states.length };
     // TLC does not name the temporal property that is violated.
     const unnamed = found.verdict === 'liveness' && found.property === undefined;
@@ -84,9 +84,15 @@ export function byModelRecord(expected: Expected): Judge {
   });
 }
 
+export const byWalks: Judge = byDocument((given: CheckDocument) => {
+  const { verdict, property } = despiteCoveredGaps(given);
+  if (verdict === 'ok') return undefined;
+  return { reason: property === undefined ? `verdict is ${verdict}` : `${property} is violated` };
+});
+
 export function byApalacheRecord({ result, length, byName }: Run): Judge {
   return byDocument((given: CheckDocument) => {
-    const document = despiteEngineGaps(given);
+    const document = despiteCoveredGaps(given);
     const { verdict, bound, property = 'an unnamed invariant' } = document;
     if (verdict !== result)
       return { reason: `verdict is ${verdict}, but the manifest has ${result}` };
@@ -100,12 +106,15 @@ export function byApalacheRecord({ result, length, byName }: Run): Judge {
   });
 }
 
-/** TLC and Apalache only give a second opinion, and the part `check` covers what they leave out. */
-function despiteEngineGaps(document: CheckDocument): CheckDocument {
+/**
+ * TLC and Apalache only give a second opinion, and the part `check` covers what they leave out. A
+ * single model may leave out actions, because `check spec/` judges those over all folders.
+ */
+function despiteCoveredGaps(document: CheckDocument): CheckDocument {
   const open = (document.gaps ?? []).filter(({ accepted }) => !accepted);
   const isOnlyCause =
     open.length > 0 &&
-    open.every(({ kind }) => ['unchecked', 'unsound', 'unconfirmed'].includes(kind));
+    open.every(({ kind }) => ['untaken', 'unchecked', 'unsound', 'unconfirmed'].includes(kind));
   return isOnlyCause ? { ...document, verdict: 'ok' } : document;
 }
 

@@ -197,8 +197,14 @@ export class Search implements Explored {
     const { current, visited, expander } = this;
     if (stop.verdict !== 'error' || stop.fresh !== true) return;
     this.judged = visited.count;
-    const { generated, initial, taken, found } = expander;
-    const before = { generated, initial, taken: taken.slice(), found: found.slice() };
+    const { generated, initial, taken, found, cutOff } = expander;
+    const before = {
+      generated,
+      initial,
+      taken: taken.slice(),
+      found: found.slice(),
+      cutOff: cutOff.slice(),
+    };
     const { run } = this.program.model;
     const other = run.aside(() =>
       expander.expand(

@@ -141,7 +141,12 @@ export function* checkInParts(
     withPostconditions(model, { ...found, seconds: seconds() }, seconds, options.onPrint),
     options.audit,
   );
-  if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
+  if (watch === undefined || result.distinct === 0) return result;
+  // A budget ends the search with an error.
+  const isCutShort =
+    result.verdict === 'incomplete' || (result.verdict === 'error' && options.budget !== undefined);
+  if (isCutShort) return { ...result, testedParts: testedParts(model, watch) };
+  if (result.verdict !== 'ok') return result;
   const vacuity = vacuityWarnings(model, result.complete ? watch : undefined);
   const tested = testedParts(model, watch, result.complete ? vacuity : undefined);
   return { ...result, vacuity, testedParts: tested };

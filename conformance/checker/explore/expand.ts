@@ -140,6 +140,8 @@ export interface Tally {
   /** States generated and states found, by action instance. */
   readonly taken: ArrayLike<number>;
   readonly found: ArrayLike<number>;
+  /** The steps that left the constraints, by action instance. Older checkpoints lack them. */
+  readonly cutOff?: ArrayLike<number>;
 }
 
 /**
@@ -153,11 +155,13 @@ export function resultOf(
 ): CheckResult {
   const actions = new Map<string, Coverage>();
   instances.forEach(({ name }, i) => {
-    const { generated = 0, distinct = 0 } = actions.get(name) ?? {};
+    const { generated = 0, distinct = 0, cutOff: before = 0 } = actions.get(name) ?? {};
+    const cutOff = before + (tally.cutOff?.[i] ?? 0);
     actions.set(name, {
       name,
       generated: generated + nth(tally.taken, i),
       distinct: distinct + nth(tally.found, i),
+      ...(cutOff > 0 && { cutOff }),
     });
   });
   const { verdict, property, message, error } = stop;
@@ -188,6 +192,7 @@ export class Expander implements Sink {
   /** States generated and states found, by action instance. */
   readonly taken: Float64Array;
   readonly found: Float64Array;
+  readonly cutOff: Float64Array;
   readonly steps: boolean;
   /** The number of the state that is being expanded. */
   expanding = -1;
@@ -260,6 +265,7 @@ export class Expander implements Sink {
     this.maxStates = options.maxStates ?? Infinity;
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
+    this.cutOff = new Float64Array(program.instances.length);
   }
 
   offer(fpA: number, fpB: number): boolean {
@@ -319,9 +325,7 @@ export class Expander implements Sink {
       n = this.record();
       this.newState = n;
     }
-    // Measuring a state puts its messages in order, which fails if a new one cannot be compared
-    // with the others.
-    if (!inModel) program.rowLength();
+    if (!inModel) this.leaveConstraints();
     if (this.isWitnessed && inModel) this.witnessed(n);
     // As TLC does, invariants are checked on states outside of the constraints too, but these are
     // not explored.
@@ -335,6 +339,13 @@ export class Expander implements Sink {
     if (inModel)
       graph.step(n >= 0 ? n : this.known.find(this.fingerprintA, this.fingerprintB), this.action);
     else graph.cutOff(this.action);
+  }
+
+  private leaveConstraints(): void {
+    if (this.action >= 0) this.cutOff[this.action] = nth(this.cutOff, this.action) + 1;
+    // Measuring a state puts its messages in order, which fails if a new one cannot be compared
+    // with the others.
+    this.program.rowLength();
   }
 
   private witnessed(n: number): void {
@@ -485,6 +496,7 @@ export class Expander implements Sink {
     this.initial = tally.initial;
     this.taken.set(tally.taken);
     this.found.set(tally.found);
+    this.cutOff.set(tally.cutOff ?? []);
   }
 }
 

@@ -50,6 +50,8 @@ export interface Coverage {
   readonly name: string;
   readonly generated: number;
   readonly distinct: number;
+  /** How many of the generated steps left the constraints. It is absent if none did. */
+  readonly cutOff?: number;
 }
 
 /** A property that holds, although all or a part of it was never tested. */

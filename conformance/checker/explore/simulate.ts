@@ -218,6 +218,7 @@ class Simulation {
   private readonly round: number;
   private readonly known: Visited = new Visited();
   private readonly taken: Float64Array;
+  private readonly cutOff: Float64Array;
   private readonly found: Float64Array;
   private readonly guards: Float64Array;
   private readonly behaviours: Trace[] = [];
@@ -242,6 +243,7 @@ class Simulation {
     this.transcript = transcript;
     this.seconds = seconds;
     this.taken = new Float64Array(program.instances.length);
+    this.cutOff = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
     this.guards = new Float64Array(program.guardCounts?.length ?? 0);
     const {
@@ -309,6 +311,7 @@ class Simulation {
     this.steps += steps;
     this.squares += steps ** 2;
     addTo(this.taken, run.taken);
+    addTo(this.cutOff, run.cutOff);
     if (run.guards !== undefined) addTo(this.guards, run.guards);
     const { fingerprints, instances } = run;
     for (let i = 0; i < fingerprints.length / 2; i++) {
@@ -378,12 +381,12 @@ class Simulation {
 
   /** @param last the behaviour that ended the simulation */
   private result(runs: number, last: Run | undefined): SimulateResult {
-    const { generated, known, depth, initial, taken, found, options } = this;
+    const { generated, known, depth, initial, taken, found, cutOff, options } = this;
     const coverage = this.program.coverage(this.guards);
     return {
       ...resultOf(
         this.program,
-        { generated, distinct: known.count, initial, taken, found },
+        { generated, distinct: known.count, initial, taken, found, cutOff },
         last?.end,
       ),
       // A collision hides no state from a simulation.

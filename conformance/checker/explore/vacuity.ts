@@ -61,7 +61,8 @@ export function testedParts(
   const tested = propertiesOf(model).filter(({ name }) =>
     warnings.every(({ property, untested }) => property !== name || untested === undefined),
   );
-  return [...testedWitnesses(model, watch), ...tested.flatMap((one) => wholeIds(model, one))];
+  const gaps = warnings.flatMap(({ untested, parts = [] }) => (untested ? parts : []));
+  return [...testedWitnesses(model, watch, gaps), ...tested.flatMap((one) => wholeIds(model, one))];
 }
 
 /** A property with its conjuncts. The immediate ones are judged in a single state or step. */

@@ -70,6 +70,8 @@ export interface Run {
   readonly initial: number | undefined;
   /** How often each action instance was taken. */
   readonly taken: Float64Array;
+  /** How many of those steps left the constraints. */
+  readonly cutOff: Float64Array;
   /** The counts of the guards, if there are any. */
   readonly guards: Float64Array | undefined;
   /** The action instance that led to each state of the behaviour; -1: none. */
@@ -169,10 +171,12 @@ class Behaviour {
   readonly fingerprints: number[] = [];
   readonly visited = new Visited();
   readonly taken: Float64Array;
+  readonly cutOff: Float64Array;
   generated = 0;
 
   constructor(program: Program) {
     this.taken = new Float64Array(program.instances.length);
+    this.cutOff = new Float64Array(program.instances.length);
   }
 }
 
@@ -250,8 +254,11 @@ export class Walker implements Sink {
     const inModel = all(program.constraints);
     run.action = before;
     this.judged = -1;
-    if (!inModel) return;
-    if (this.action >= 0 && !all(program.actionConstraints)) return;
+    if (!inModel || (this.action >= 0 && !all(program.actionConstraints))) {
+      const { cutOff } = this.current;
+      if (this.action >= 0) cutOff[this.action] = (cutOff[this.action] ?? 0) + 1;
+      return;
+    }
     this.candidates.push({
       offset: rows.top,
       instance: this.action,
@@ -319,7 +326,7 @@ export class Walker implements Sink {
     // The caller counts these states from now on.
     this.fresh = 0;
     if (outcome === undefined) return undefined;
-    const { generated, taken, instances, states, fingerprints } = this.current;
+    const { generated, taken, cutOff, instances, states, fingerprints } = this.current;
     const before = this.everTaken.size;
     for (const instance of instances) this.everTaken.add(instance);
     const isAudited =
@@ -331,6 +338,7 @@ export class Walker implements Sink {
       generated,
       initial: this.initial,
       taken,
+      cutOff,
       guards: program.guardCounts?.slice(),
       instances,
       states: told ? states : [],

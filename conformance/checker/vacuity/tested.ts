@@ -54,12 +54,19 @@ export function partIdIn(model: Model): (witness: Identified) => string {
 /**
  * The ids of the tested parts. A helper that uses its argument twice has two witnesses with one id,
  * and needs both.
+ * @param gaps the ids of the parts that are gaps. The parts around them do not count as tested,
+ *   because a model that misses an outer part reports only that one
  */
-export function testedWitnesses(model: Model, watch: Watch): readonly string[] {
+export function testedWitnesses(
+  model: Model,
+  watch: Watch,
+  gaps: readonly string[],
+): readonly string[] {
   const partId = partIdIn(model);
   const { all } = watch.witnesses;
+  const aroundGaps = new Set(all.flatMap((one) => (gaps.includes(partId(one)) ? one.outer : [])));
   const untested = new Set(
-    all.filter(({ outer }, n) => !areFound(watch, [...outer, n])).map(partId),
+    all.filter(({ outer }, n) => aroundGaps.has(n) || !areFound(watch, [...outer, n])).map(partId),
   );
   return all.map(partId).filter((id) => !untested.has(id));
 }

@@ -31,7 +31,10 @@ import {
   planModels,
   type Row,
   runFolder,
+  type SiblingSearch,
+  searchSiblings,
   simulationWords,
+  withDecidableGaps,
 } from '../../workflows/index.ts';
 import { type FolderRun, folderDocument, folderReport, folderText } from '../print/check-folder.ts';
 import { announceModels, statusLine } from '../print/progress.ts';
@@ -39,6 +42,7 @@ import type { Host } from '../shared/host.ts';
 import type { JsonFlag } from '../shared/options.ts';
 import { pageStyle } from '../shared/page-style.ts';
 import { beginShare } from '../shared/shards.ts';
+import { siblingSearch } from '../shared/siblings.ts';
 
 /** The options of `check` that apply to each model of a folder. */
 const FOR_EACH_MODEL = [
@@ -93,7 +97,7 @@ export async function checkAll(
       ...(/^[^.]/.test(relative(folder, dirname(spec))) ? [['check', dirname(spec)]] : []),
       ['check', config],
     ]);
-  return checkPlan(host, { ...plan, folder, isFolder: true, smaller }, flags, given, cache);
+  return checkPlan(host, { ...plan, folder, smaller }, flags, given, cache);
 }
 
 /** Like `checkAll`, for the models that a name stands for. */
@@ -122,7 +126,7 @@ export async function checkSeveral(
     : name;
   return checkPlan(
     host,
-    { ...plan, folder, isFolder: false, smaller: [['check', name, ...one]] },
+    { ...plan, folder, smaller: [['check', name, ...one]] },
     flags,
     given,
     cache,
@@ -132,14 +136,13 @@ export async function checkSeveral(
 interface Plan extends FolderPlan {
   /** The folder, or whatever else contains the models. */
   readonly folder: string;
-  readonly isFolder: boolean;
   /** The arguments of shorter runs. */
   readonly smaller: readonly (readonly string[])[];
 }
 
 async function checkPlan(
   host: Host,
-  { folder, smaller, models, unusable, leftOut, foreign, ...plan }: Plan,
+  { folder, smaller, models, unusable, leftOut, foreign }: Plan,
   flags: CheckFlags,
   given: readonly Option[],
   cache: ResultCache | undefined,
@@ -172,7 +175,7 @@ async function checkPlan(
   ];
   const run = {
     folder,
-    isFolder: plan.isFolder,
+    flags: { deadlock: flags.deadlock, library: flags.library, skipJava: flags.skipJava === true },
     rows,
     leftOut,
     foreign,
@@ -191,9 +194,14 @@ async function checkPlan(
   return printRun(host, all.length === 0 ? run : { ...run, share }, flags);
 }
 
+/** A run whose rows have not been judged together yet. */
+interface CheckedRun extends Omit<FolderRun, 'command' | 'unfinished'> {
+  readonly flags: SiblingSearch['flags'];
+}
+
 /** Reports the shares of several machines as one run. */
-export function mergeFolder(host: Host, shares: Shares, flags: JsonFlag): number {
-  const found = foundIn<FolderRun>(shares);
+export function mergeFolder(host: Host, shares: Shares, flags: JsonFlag): Promise<number> {
+  const found = foundIn<CheckedRun>(shares);
   const rows = found.flatMap((run) => run.rows);
   const seconds = Math.max(...found.map((run) => run.seconds));
   return printRun(host, { ...found[0], rows, seconds }, flags);
@@ -274,16 +282,20 @@ export async function runJobs(
   return rows;
 }
 
-function printRun(
+async function printRun(
   host: Host,
-  checked: Omit<FolderRun, 'command'>,
+  { flags, ...checked }: CheckedRun,
   { json, quiet }: Pick<CheckFlags, 'json' | 'quiet'>,
-): number {
+): Promise<number> {
   const { io } = host;
   const sorted = checked.rows.toSorted((a, b) => (a.config < b.config ? -1 : 1));
+  const rows = withDecidableGaps(sorted, checked.share !== undefined);
+  const done = rows.map(({ config }) => config);
+  const { evidence, unfinished } = await searchSiblings(rows, siblingSearch(io, flags, done));
   const run = {
     ...checked,
-    rows: judgedRows(sorted, checked.failOnVacuity),
+    rows: judgedRows(rows, evidence, checked.failOnVacuity),
+    unfinished,
     command: shellLine(host.argv),
   };
   const style = { ...pageStyle(io), quiet: quiet === true };

@@ -12,7 +12,7 @@ import {
 } from '../../checker/index.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { hasCheckpoint, stoppedAnswer } from '../../engines/index-node.ts';
-import { errorVerdict, hasOverrides, verdictFields, verdictText } from '../../runner/index.ts';
+import { errorVerdict, verdictFields, verdictText } from '../../runner/index.ts';
 import {
   fileKindOf,
   hostedExplorer,
@@ -37,15 +37,17 @@ import { writeItfTrace } from '../../traces/index.ts';
 import {
   type CheckFlags,
   checkTask,
+  expectedEnd,
   seededCommand,
   type CheckTask as Task,
   TLC_PORT,
   taskInputs,
   withInnerNames,
+  withSiblings,
 } from '../../workflows/index.ts';
 import { answerDocument, answerText, answerVerdict, engineFailed } from '../print/check.ts';
 import { checkReport, failureReport } from '../print/check-findings.ts';
-import { expectedNote, workersNote } from '../print/check-notes.ts';
+import { workersNote } from '../print/check-notes.ts';
 import { progressLine } from '../print/progress.ts';
 import { acceptOption } from '../shared/accept.ts';
 import { cacheOption, RANDOM_SEED, withCache } from '../shared/cache.ts';
@@ -70,6 +72,7 @@ import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 import { seedOption } from '../shared/seed.ts';
 import { beginShare, type KeepShare, shardOption } from '../shared/shards.ts';
+import { siblingSearch } from '../shared/siblings.ts';
 import { refuseOptions } from './check-options.ts';
 import { refuseTlcOptions } from './tlc-options.ts';
 
@@ -347,7 +350,7 @@ async function check(
     if (advice !== undefined) io.err(`${advice}\n`);
     return printAnswer(
       host,
-      task,
+      await withSiblings(task, answer, flags, (done) => siblingSearch(io, flags, done)),
       answer,
       flags,
       await explorerOf(task, answer, flags, explorer),
@@ -500,8 +503,10 @@ function printAnswer(
   const { engine, subject, command } = task;
   const coverageRequired = demandOf(flags);
   const bounded = engine.capabilities.check === 'bounded';
+  const expected = expectedEnd(task, found, flags);
   const report = (): Report =>
     checkReport(found, subject, {
+      expected,
       bounded,
       coverageRequired,
       failOnVacuity: flags.failOnVacuity,
@@ -514,7 +519,12 @@ function printAnswer(
   const notes = writeTrace(io.cwd, answer, flags);
   if (flags.json === true) for (const note of notes) io.err(`${note}\n`);
   io.out(outputOf(host, task, answer, flags, notes, explorer));
-  const exit = answerVerdict(answer, subject, { ...flags, coverageRequired, command }).exitCode;
+  const exit = answerVerdict(answer, subject, {
+    ...flags,
+    coverageRequired,
+    command,
+    expected,
+  }).exitCode;
   if (flags.shard !== undefined) {
     const told = (more: Partial<CheckFlags>): string =>
       outputOf(host, task, answer, { ...flags, ...more }, notes, explorer);
@@ -538,21 +548,22 @@ function outputOf(
   explorer?: string,
 ): string {
   const { subject, files, command } = task;
-  // The comment is about the model as the configuration has it.
-  const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.runs === undefined;
-  const expected = isConfigured ? expectedNote(files.config, subject, answer) : undefined;
-  const options = { ...flags, coverageRequired: demandOf(flags), command, explorer };
+  const expected = expectedEnd(task, answer, flags);
+  const options = { ...flags, coverageRequired: demandOf(flags), command, explorer, expected };
   if (flags.json === true) {
     const verdict = answerVerdict(answer, subject, options);
     const document = answerDocument(answer, verdict, subject.steps, command, explorer);
     const warnings = [...task.warnings, ...(answer.warnings ?? [])];
-    return `${JSON.stringify({ ...document, expected, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
+    const comparison = expected && { met: expected.met, message: expected.message };
+    return `${JSON.stringify({ ...document, expected: comparison, ...(warnings.length === 0 ? {} : { warnings }) })}\n`;
   }
   return answerText(withInnerNames(answer, files), subject, {
     ...pageStyle(io),
     ...options,
     notes:
-      expected === undefined || (expected.met === true && flags.quiet === true)
+      expected === undefined ||
+      expected.failure !== undefined ||
+      (expected.met === true && flags.quiet === true)
         ? notes
         : [...notes, expected.message],
   });

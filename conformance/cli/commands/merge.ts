@@ -10,7 +10,7 @@ import { pageStyle } from '../shared/page-style.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
 /** Prints one run. @returns its exit code */
-type Merger = (host: Host, shares: Shares, flags: JsonFlag) => number;
+type Merger = (host: Host, shares: Shares, flags: JsonFlag) => number | Promise<number>;
 
 /** The commands that have `--shard`. */
 const MERGERS: Readonly<Record<string, (argv: readonly string[]) => Promise<Merger>>> = {
@@ -49,11 +49,8 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
         `${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`,
       );
     if (reports.length > 0 && flags.json !== true) host.io.out('\n');
-    (await load(argv))(
-      { ...host, argv, report: (found) => void reports.push(found) },
-      shares,
-      flags,
-    );
+    const merger = await load(argv);
+    await merger({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
     for (const input of new Set(shares.flatMap(({ seen }) => seen.unknown)))
       host.io.err(`Not compared between the shards: ${input}\n`);
   }

@@ -59,6 +59,7 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
   const suite = `${subject.module} (${subject.config})${engine === 'embedded' ? '' : ` by ${ENGINE_TITLES[engine]}`}`;
   const findings = [
     ...searchFindings(suite, answer, subject, options),
+    ...expectationFindings(suite, subject, options.expected),
     ...coverageFindings(suite, answer, subject.spec, options.coverageRequired),
     ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
   ].map((finding) => (answer.cached ? { ...finding, cached: answer.cached } : finding));
@@ -316,6 +317,26 @@ function detailsOf(
     columns: COLUMNS,
   }).trimEnd();
   return { trace: steps, details: [error, text].filter((part) => part !== '').join('\n\n') };
+}
+
+function expectationFindings(
+  suite: string,
+  { config }: Subject,
+  expected: CheckReportOptions['expected'],
+): readonly Finding[] {
+  if (expected?.failure === undefined) return [];
+  const isError = expected.met === null;
+  return [
+    problemFinding(
+      { suite, name: 'the expected verdict', seconds: 0 },
+      isError ? 'error' : 'failed',
+      {
+        rule: isError ? 'config' : 'unexpected',
+        message: expected.message,
+        places: [{ file: config, line: 1 }],
+      },
+    ),
+  ];
 }
 
 /** With --require-coverage, coverage affects the exit code, so it gets its own finding. */

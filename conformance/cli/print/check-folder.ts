@@ -8,11 +8,13 @@ import {
   commandFact,
   fact,
   finding,
+  gapDocument,
   judge,
   type Mark,
   type Note,
   stoppedVerdict,
   unfinished,
+  unfinishedFact,
   type Verdict,
   verdictFields,
   verdictLine,
@@ -40,15 +42,15 @@ import {
   roundSeconds,
   sumOf,
 } from '../../support/index.ts';
-import { type FolderPlan, type Row, untakenGaps } from '../../workflows/index.ts';
+import type { FolderPlan, Row } from '../../workflows/index.ts';
 import { EXIT } from '../shared/host.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { emptyShareFinding, emptyShareVerdict } from '../shared/shards.ts';
 
 export interface FolderRun extends Pick<FolderPlan, 'leftOut' | 'foreign'> {
   readonly folder: string;
-  /** False for models that the user has selected by name. They may leave actions out. */
-  readonly isFolder: boolean;
+  /** The models outside the run whose further states may close a gap that is still open. */
+  readonly unfinished: readonly string[];
   readonly rows: readonly Row[];
   readonly failOnVacuity: boolean;
   /**
@@ -100,9 +102,12 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
   const interrupted = failed.filter((row) => row.problem?.message === INTERRUPTED);
   const failures = failed.filter((row) => !interrupted.includes(row));
   const partial = run.rows.filter(({ testedElsewhere = [] }) => testedElsewhere.length > 0).length;
+  const verdict = folderVerdict(run);
   return joinBlocks([
     tableLines(quiet ? failures : run.rows.filter((row) => !row.notRun), colors),
     quiet ? [] : warningLines(run.rows, colors),
+    // The verdict of a failed run lists no gaps.
+    quiet || verdict.outcome !== 'failed' ? [] : gapLines(run.rows, colors),
     ...failures.map((row, i) => failureLines(row, !quiet && i < MAX_DETAILED, colors)),
     [
       ...(run.foreign.length === 0
@@ -114,7 +119,7 @@ export function folderText(run: FolderRun, { colors, reading, quiet }: FolderSty
             `In ${counted(partial, 'model')}, a property or a part of one is only tested by another model; --json lists them.`,
           ]),
     ],
-    verdictText(folderVerdict(run), { colors, reading, quiet }),
+    verdictText(verdict, { colors, reading, quiet }),
   ]);
 }
 
@@ -156,9 +161,22 @@ function warningLines(rows: readonly Row[], colors: Colors): readonly string[] {
       return `${colors.yellow('Warning')} ${oneLine(config)}: ${at}${message}`;
     }),
   );
+  return firstLines(all, 'warning');
+}
+
+function gapLines(rows: readonly Row[], colors: Colors): readonly string[] {
+  const all = rows.flatMap(({ config, gaps = [] }) =>
+    gaps
+      .filter(({ isAccepted }) => !isAccepted)
+      .map(({ text }) => `${colors.yellow('Gap')} ${oneLine(`${config}: ${text}`)}`),
+  );
+  return firstLines(all, 'gap');
+}
+
+function firstLines(all: readonly string[], noun: string): readonly string[] {
   const more = all.length - MAX_WARNINGS;
   return more > 0
-    ? [...all.slice(0, MAX_WARNINGS), `and ${counted(more, 'more warning')}, which --json lists`]
+    ? [...all.slice(0, MAX_WARNINGS), `and ${counted(more, `more ${noun}`)}, which --json lists`]
     : all;
 }
 
@@ -217,9 +235,7 @@ function folderVerdict(run: FolderRun): Verdict {
     partlyTested > 0 &&
       `parts of properties in ${counted(partlyTested, 'configuration')}, which --json lists`,
     share !== undefined && `the other shares; this is share ${share}`,
-    share !== undefined &&
-      run.isFolder &&
-      'whether some model takes each action, which merge decides',
+    share !== undefined && 'the gaps that another model may close, which merge decides',
   );
   if (rows.length === 0) {
     const reason = `there is no configuration${leftOut.length === 0 ? '' : ' to run'} in ${folder}`;
@@ -249,6 +265,7 @@ function folderVerdict(run: FolderRun): Verdict {
       ...[...groupBy(rows, (row) => row.unproved)].map(([why, some]) => why && named(why, some)),
     ),
     notChecked,
+    unfinishedFact(run.unfinished),
     bound('Not run', named(counted(notRun.length, 'model'), notRun)),
     auditFact(...rows.map(({ audit }) => audit)),
     cachedFact(rows, 'configuration'),
@@ -256,14 +273,7 @@ function folderVerdict(run: FolderRun): Verdict {
     commandFact('Repeat', command),
   ];
   const gaps = rows.flatMap((row) => row.gaps ?? []);
-  return judge([...facts, failureOf(run), ...gaps, ...untakenNotes(run)], claimOf(run));
-}
-
-/** Only a whole run without failures shows that no model takes an action. */
-function untakenNotes({ rows, isFolder, share }: FolderRun): readonly Note[] {
-  if (share !== undefined || rows.some(({ problem }) => problem !== undefined)) return [];
-  const gaps = untakenGaps(rows);
-  return isFolder ? gaps : [bound('Never taken', gaps.map(({ name }) => name).join(', '))];
+  return judge([...facts, failureOf(run), ...gaps], claimOf(run));
 }
 
 /** Counts the configurations by their results, and their states. */
@@ -347,6 +357,7 @@ export function folderDocument(run: FolderRun): object {
       unproved: row.unproved,
       unchecked: row.allowsDeadlock ? ['deadlock'] : row.unchecked,
       ...{
+        gaps: row.gaps?.length ? row.gaps.map(gapDocument) : undefined,
         testedElsewhere: row.testedElsewhere,
         bounds: row.bounds,
         audit: row.audit,

@@ -19,6 +19,7 @@ import {
   commandFact,
   errorVerdict,
   inAlgorithm,
+  isTaken,
   judge,
   openVacuity,
   type Subject,
@@ -43,6 +44,7 @@ import {
   truncate,
 } from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
+import type { ExpectedEnd } from '../../workflows/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import type { PageStyle } from '../shared/page-style.ts';
 import { DEADLOCK_ADVICE, deadlockText } from './deadlock.ts';
@@ -163,8 +165,9 @@ export function answerDocument(
     exit,
     search,
   } = answer;
+  const isUnexpectedPass = answer.verdict === 'ok' && conclusion.outcome === 'failed';
   return {
-    verdict: verdictWord(answer, conclusion),
+    verdict: isUnexpectedPass ? 'unexpected' : verdictWord(answer, conclusion),
     ...verdictFields(conclusion),
     ...(engine === 'embedded' ? {} : { engine, version }),
     generated: answer.generated ?? null,
@@ -186,7 +189,10 @@ export function answerDocument(
     actions:
       actions &&
       Object.fromEntries(
-        actions.map((a) => [a.name, { generated: a.generated, distinct: a.distinct }]),
+        actions.map((a) => [
+          a.name,
+          { generated: a.generated, distinct: a.distinct, cutOff: a.cutOff },
+        ]),
       ),
     ...(search?.coverage === undefined ? {} : { coverage: { actions: search.coverage } }),
     vacuous: search?.vacuous,
@@ -222,6 +228,7 @@ export interface CheckReportOptions {
   readonly failOnVacuity?: boolean | undefined;
   /** A link that opens the last state of the trace in the explorer. */
   readonly explorer?: string | undefined;
+  readonly expected?: ExpectedEnd | undefined;
   /** The command that repeats the run. */
   readonly command: string;
 }
@@ -246,6 +253,8 @@ export function answerVerdict(
     commandFact('See it', options.explorer),
     commandFact('Repeat', options.command),
   );
+  const { failure } = options.expected ?? {};
+  if (failure !== undefined) return judge([...verdict.facts, failure]);
   if (answer.verdict !== 'ok') return verdict;
 
   const unmet = (demand: string): Verdict =>
@@ -392,7 +401,8 @@ function actionsText({ actions = [], search, complete }: Answer, colors: Colors)
   const missing = search === undefined || complete ? 'never taken' : 'not yet taken';
   const lines = actions.map((a) => {
     const line = `${a.name.padEnd(name)} ${cell(grouped(a.generated))} ${cell(grouped(a.distinct))}`;
-    return a.generated === 0 ? colors.yellow(`${line}   ${missing}`) : line;
+    if (isTaken(a)) return line;
+    return colors.yellow(`${line}   ${a.generated === 0 ? missing : 'all leave the constraints'}`);
   });
   const head = colors.bold(`${'action'.padEnd(name)} ${cell('steps')} ${cell('new states')}`);
   return [head, ...lines].join('\n');

@@ -2,7 +2,13 @@
 
 import { counted, grouped, joinBlocks, oneLine, truncate } from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
-import type { ExistingTools, Mention, Obstacle, Trial } from '../../workflows/index.ts';
+import {
+  type ExistingTools,
+  isUndecided,
+  type Mention,
+  type Obstacle,
+  type Trial,
+} from '../../workflows/index.ts';
 import { deadlockText } from './deadlock.ts';
 
 const MAX_MENTIONS = 5;
@@ -70,8 +76,15 @@ export function trialsText(trials: readonly Trial[], argv: readonly string[]): s
   const skipped = trials.filter(({ confirmed }) =>
     confirmed.some(({ kind }) => kind === 'skip'),
   ).length;
+  const undecided = trials
+    .filter(isUndecided)
+    .map(
+      ({ original }) =>
+        `${oneLine(original.path)}: did not finish in its trial. To try it for longer, use --trial-seconds`,
+    );
   const counts = [
-    `${grouped(trials.length - blocked.length - skipped)} ready`,
+    `${grouped(trials.length - blocked.length - skipped - undecided.length)} ready`,
+    ...(undecided.length === 0 ? [] : [`${grouped(undecided.length)} unfinished`]),
     ...(skipped === 0 ? [] : [`${grouped(skipped)} left out`]),
     ...(blocked.length === 0
       ? []
@@ -87,5 +100,5 @@ export function trialsText(trials: readonly Trial[], argv: readonly string[]): s
       : []),
   ];
   const summary = `Tried ${counted(trials.length, 'configuration')}: ${counts.join(', ')}.`;
-  return `${joinBlocks([added, ...obstacles, [summary, ...(kinds.size === 0 ? [] : advice)]])}\n`;
+  return `${joinBlocks([added, ...obstacles, undecided, [summary, ...(kinds.size === 0 ? [] : advice)]])}\n`;
 }

@@ -52,10 +52,15 @@ export function damagedCheckpoint(folder: string, why: string): TlaError {
 
 /** The contents of `ENTRY`, which end with their own checksum. */
 export function headText(head: CheckpointHead): string {
-  const { taken, found } = head.tally;
+  const { taken, found, cutOff = [] } = head.tally;
   const plain = {
     ...head,
-    tally: { ...head.tally, taken: Array.from(taken), found: Array.from(found) },
+    tally: {
+      ...head.tally,
+      taken: Array.from(taken),
+      found: Array.from(found),
+      cutOff: Array.from(cutOff),
+    },
   };
   return JSON.stringify({ ...plain, checksum: sha256(JSON.stringify(plain)) });
 }

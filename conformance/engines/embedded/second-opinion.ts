@@ -4,7 +4,7 @@
  */
 import { dirname } from 'node:path';
 import {
-  type Budget,
+  budgetOf,
   checkModel,
   evaluationError,
   follow,
@@ -115,7 +115,7 @@ function afterSearch(answer: Answer, question: Question, whole: Model): Answer {
     maxStates: MAX_STATES,
     maxDepth: steps === undefined ? Infinity : steps + 1,
     checkDeadlock: claims(answer, 'deadlock') && (question.checkDeadlock ?? model.checkDeadlock),
-    budget: budgetOf(tooMuchWork),
+    budget: budgetOf(MAX_LOOP_ROUNDS, tooMuchWork),
     // Learning a layout would search without the budget.
     layout: 'plain',
     audit: question.audit,
@@ -165,16 +165,5 @@ function claimedPart(model: Model, answer: Answer, isSimulation: boolean): Model
     postconditions: [],
     // A simulation ignores these reductions.
     ...(isSimulation && { symmetry: undefined, view: undefined }),
-  };
-}
-
-/** The count starts again after an error, because the checker then rebuilds the path to it. */
-function budgetOf(error: TlaError): Budget {
-  let rounds = 0;
-  return {
-    spend() {
-      rounds += 1;
-      if (rounds % MAX_LOOP_ROUNDS === 0) throw error;
-    },
   };
 }

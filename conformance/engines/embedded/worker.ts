@@ -65,6 +65,8 @@ const GENERATED = 0;
 const DISTINCT = 1;
 const EXPANDED = 2;
 const TALLY = 3;
+/** The counts `taken`, `found` and `cutOff`. */
+const PER_INSTANCE = 3;
 
 /** Lets no more helpers join, and waits until those that have joined have left. */
 export function awaitLeaving(control: Int32Array): void {
@@ -81,7 +83,7 @@ export function awaitLeaving(control: Int32Array): void {
 
 /** The size of the tallies for this many threads, in bytes. */
 export function tallyBytes(program: Program, threads: number): number {
-  return (TALLY + 2 * program.instances.length) * threads * 8;
+  return (TALLY + PER_INSTANCE * program.instances.length) * threads * 8;
 }
 
 /** One thread's part of a search. */
@@ -115,7 +117,7 @@ export class SearchWorker {
     this.splitRows = Heap.thresholdsOf(program.model.heap).splitRows;
     this.control = new Int32Array(shared.control);
     this.tallies = new Float64Array(shared.tallies);
-    this.stride = TALLY + 2 * program.instances.length;
+    this.stride = TALLY + PER_INSTANCE * program.instances.length;
     this.states = new KnownStates(shared.states, gate);
     this.queue = new WorkQueue(shared.queue, gate, options.maxDepth);
     this.steps =
@@ -199,24 +201,26 @@ export class SearchWorker {
   }
 
   private publish(): void {
-    const { generated, distinct, taken, found } = this.expander;
+    const { generated, distinct, taken, found, cutOff } = this.expander;
     const at = this.index * this.stride;
     this.tallies[at + GENERATED] = generated;
     this.tallies[at + DISTINCT] = distinct;
     this.tallies[at + EXPANDED] = this.expanded;
     this.tallies.set(taken, at + TALLY);
     this.tallies.set(found, at + TALLY + taken.length);
+    this.tallies.set(cutOff, at + TALLY + 2 * taken.length);
   }
 
   /** The counts of all threads, as they last published them. */
   tally(): Tally {
-    const { initial, taken, found } = this.expander;
+    const { initial, taken, found, cutOff } = this.expander;
     return {
       generated: this.sum(GENERATED),
       distinct: this.sum(DISTINCT),
       initial,
       taken: taken.map((_, i) => this.sum(TALLY + i)),
       found: found.map((_, i) => this.sum(TALLY + taken.length + i)),
+      cutOff: cutOff.map((_, i) => this.sum(TALLY + 2 * taken.length + i)),
     };
   }
 

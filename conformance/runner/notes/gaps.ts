@@ -10,11 +10,11 @@ type Place = 'binding' | 'config' | 'option' | 'own';
 
 export const GAP_KINDS = {
   // check
-  untaken: ['binding', 'config'],
+  untaken: ['binding', 'config', 'option'],
   vacuous: ['own', 'option'],
   mistranslated: ['config', 'option'],
   merged: ['config', 'option'],
-  unchecked: ['own', 'option'],
+  unchecked: ['config', 'own', 'option'],
   unsound: ['option'],
   unconfirmed: ['option'],
 

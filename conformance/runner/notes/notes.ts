@@ -31,6 +31,7 @@ type FactLabel =
   | 'Checked'
   | 'Compared'
   | 'Deviations'
+  | 'Elsewhere'
   | 'Failed'
   | 'In full'
   | 'Model'
@@ -124,8 +125,6 @@ export interface Gap {
   readonly isAccepted: boolean;
   /** Replaces `INCOMPLETE` if this is the first open gap. */
   readonly label?: 'UNREACHED';
-  /** For `vacuous`: another model closes the gap if its `testedParts` has all these ids. */
-  readonly parts?: readonly string[];
 }
 
 /** A gap whose acceptance has not been looked up yet. */

@@ -8,18 +8,43 @@ import {
 } from '../../checker/index.ts';
 import { type Answer, ENGINE_TITLES } from '../../engines/index.ts';
 import { groupBy } from '../../support/index.ts';
-import { type Acceptance, type AcceptedNames, isAccepted } from '../notes/gaps.ts';
+import type { Acceptance, AcceptedNames } from '../notes/gaps.ts';
 import { type Gap, gap } from '../notes/notes.ts';
+import { type Evidence, type ModelGap, settled } from './evidence.ts';
 import { COMMAND_LINE } from './overrides.ts';
-import type { Subject } from './subject.ts';
+import { acceptanceIn, inCommand, optionFor, placeOf, type Subject } from './subject.ts';
+import { checkedId, listedIn, noPropertyGaps } from './unchecked.ts';
+import { actionEvidence, untakenGaps } from './untaken.ts';
 
-export function checkGaps(answer: Answer, subject: Subject): readonly Gap[] {
+/** The gaps of the model by itself. `settled` removes those that other models close. */
+export function checkGaps(answer: Answer, subject: Subject): readonly ModelGap[] {
   return [
+    ...noPropertyGaps(subject),
     ...vacuityGaps(answer, subject),
+    ...untakenGaps(answer, subject),
     ...translationGaps(subject),
     ...viewGaps(answer, subject),
     ...engineGaps(answer, subject),
   ];
+}
+
+/**
+ * What a search has covered so far.
+ * @param claimsToHold whether the model counts as a check of all the properties that it lists
+ */
+export function evidenceOf(
+  answer: Answer,
+  subject: Subject,
+  claimsToHold: boolean = answer.verdict === 'ok',
+): Evidence {
+  const actions = actionEvidence(answer, subject);
+  const checked = listedIn(subject).filter((name) => claimsToHold || name === answer.property);
+  const covered = [
+    ...actions.covered,
+    ...checked.map((name) => checkedId(subject, name)),
+    ...(claimsToHold ? (answer.search?.testedParts ?? []) : []),
+  ];
+  return { ...actions, covered };
 }
 
 type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial' | 'untested'> & {
@@ -41,11 +66,13 @@ export function vacuityOf({ verdict, search }: Answer, subject: Subject): readon
   return [...unfair, ...(search?.vacuity ?? []).map(inAlgorithm)];
 }
 
-/** The signs of vacuity that the user has not accepted. They explain the open gaps. */
+/** The signs of vacuity that explain an open gap, and those that are no gap. */
 export function openVacuity(answer: Answer, subject: Subject): readonly Warning[] {
-  const accepted = vacuityGaps(answer, subject).filter((one) => one.isAccepted);
-  return vacuityOf(answer, subject).filter(({ untested }) =>
-    accepted.every(({ name }) => name !== untested?.name),
+  const { gaps } = settled(vacuityGaps(answer, subject), subject.others);
+  return vacuityOf(answer, subject).filter(
+    ({ untested }) =>
+      untested === undefined ||
+      gaps.some(({ name, isAccepted }) => name === untested.name && !isAccepted),
   );
 }
 
@@ -60,7 +87,7 @@ export function vacuityLine({ property, untested, message, loc }: Warning): stri
 }
 
 /** A gap for each property of which no part was tested, and for each untested conjunct of others. */
-export function vacuityGaps(answer: Answer, subject: Subject): readonly Gap[] {
+export function vacuityGaps(answer: Answer, subject: Subject): readonly ModelGap[] {
   const { config, accepted } = subject;
   const causes = vacuityOf(answer, subject).flatMap(({ untested, parts }) =>
     untested === undefined ? [] : { untested, parts },
@@ -68,9 +95,10 @@ export function vacuityGaps(answer: Answer, subject: Subject): readonly Gap[] {
   return [...groupBy(causes, ({ untested }) => untested.name)].map(([name, own]) => {
     const option = optionFor(subject, 'vacuous', name);
     const open = vacuityGap(own[0].untested, config, accepted.inConfig, option);
-    return own.some(({ parts }) => parts === undefined)
-      ? open
-      : { ...open, parts: own.flatMap(({ parts = [] }) => parts) };
+    if (own.some(({ parts }) => parts === undefined)) return open;
+    const { property } = own[0].untested;
+    const ids = own.flatMap(({ parts = [] }) => parts);
+    return { ...open, closing: { name: property, file: placeOf(subject, property).file, ids } };
   });
 }
 
@@ -97,7 +125,7 @@ function translationGaps(subject: Subject): readonly Gap[] {
       'mistranslated',
       module,
       `the algorithm of ${module}, because its translation means something else`,
-      inConfig(subject, 'mistranslated', module),
+      acceptanceIn(subject, 'mistranslated', module),
     ),
   );
 }
@@ -109,7 +137,7 @@ function viewGaps({ search }: Answer, subject: Subject): readonly Gap[] {
       'merged',
       name,
       `${name} without the VIEW, which hides too many states`,
-      inConfig(subject, 'merged', name),
+      acceptanceIn(subject, 'merged', name),
     ),
   );
 }
@@ -142,19 +170,4 @@ function engineGaps(answer: Answer, subject: Subject): readonly Gap[] {
     gaps.push(gap('unconfirmed', engine, text, acceptance));
   }
   return gaps;
-}
-
-function inConfig(subject: Subject, kind: Gap['of'], name: string): Acceptance {
-  const { config: where, accepted } = subject;
-  return optionFor(subject, kind, name) ?? { syntax: 'config', where, accepted: accepted.inConfig };
-}
-
-function inCommand({ accepted }: Subject): Acceptance {
-  return { syntax: 'option', where: 'the command', accepted: accepted.inCommand };
-}
-
-/** Returns undefined if a comment should accept the gap. That needs a configuration file. */
-function optionFor(subject: Subject, kind: Gap['of'], name: string): Acceptance | undefined {
-  const option = inCommand(subject);
-  return subject.config === COMMAND_LINE || isAccepted(option, kind, name) ? option : undefined;
 }

@@ -5,11 +5,13 @@
 
 import { type AuditSummary, exitCodeOf, mergeAudits } from '../../checker/index.ts';
 import { type Answer, ENGINE_TITLES } from '../../engines/index.ts';
-import { counted, EXIT, grouped } from '../../support/index.ts';
+import { counted, EXIT, groupBy, grouped } from '../../support/index.ts';
 import { bound, type Fact, fact, finding } from '../notes/notes.ts';
 import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
 import { checkGaps, vacuityGaps, vacuityOf } from './check-gaps.ts';
+import { type ClosedGap, settled, unfinishedFact } from './evidence.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
+import { isTaken } from './untaken.ts';
 
 /** Why no search of a model is exhaustive, if `usesChanceOrClock` holds for it. */
 export const CHANCE_OR_CLOCK = 'the specification uses random choices or the clock';
@@ -88,7 +90,11 @@ export function auditFact(...runs: readonly (AuditSummary | undefined)[]): Fact 
 function passVerdict(answer: Answer, subject: Subject): Verdict {
   const { search, complete, actions = [], unchecked = [] } = answer;
   const isSample = isSimulation(answer, subject);
-  const never = actions.filter(({ generated }) => generated === 0).map(({ name }) => name);
+  const { gaps, closed } = settled(checkGaps(answer, subject), subject.others);
+  const never = actions
+    .filter((action) => !isTaken(action))
+    .map(({ name }) => name)
+    .filter((name) => !gaps.some((gap) => gap.of === 'untaken' && gap.name === name));
   const skipped = new Set([
     ...(isSample ? unchecked : []),
     ...(allowsDeadlock(subject) ? ['deadlock'] : []),
@@ -99,9 +105,10 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
     ),
   );
   const notes = [
-    ...checkGaps(answer, subject),
+    ...gaps,
     fact(isSample ? 'Tested' : 'Checked', checksText(answer, subject), extentText(answer, subject)),
     bound('Never taken', search !== undefined && complete && never.join(', ')),
+    elsewhereFact(closed),
     limitsFact(answer, subject),
     bound(
       'Not checked',
@@ -113,6 +120,7 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
         'temporal properties, beyond what these behaviours show',
       !isSample && answer.bound !== undefined && 'longer behaviours',
     ),
+    unfinishedFact(subject.others?.unfinished ?? []),
   ];
 
   const doubt = partialSummary(answer, subject);
@@ -123,6 +131,15 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
       ? 'Checked every assumption within these bounds. All hold, and there is no behaviour to explore.'
       : 'Checked every state within these bounds, and found no violation.';
   return judge(notes, { outcome: 'exhaustive', label: 'OK', summary });
+}
+
+/** Names the gaps that other models have closed, and those models. */
+function elsewhereFact(closed: readonly ClosedGap[]): Fact {
+  const byModels = [...groupBy(closed, ({ by }) => by.join(', '))];
+  return fact(
+    'Elsewhere',
+    ...byModels.map(([by, some]) => `${some.map(({ name }) => name).join(', ')}, in ${by}`),
+  );
 }
 
 /** Whether the search may miss states. If so, no report may say that it covers all of them. */

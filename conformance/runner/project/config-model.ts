@@ -39,6 +39,7 @@ export interface ConfigModel {
   readonly isStated: boolean;
   /** The location of the `expect` comment. */
   readonly loc: Loc | undefined;
+  readonly prediction: Comments['prediction'];
   readonly vacuous: Comments['vacuous'];
   readonly mark: Mark | undefined;
   readonly limits: Limits;
@@ -68,6 +69,7 @@ export function configModel(
     expectation: expect?.expectation ?? HOLDS,
     isStated: expect !== undefined,
     loc: expect?.loc,
+    prediction: comments.prediction,
     vacuous: comments.vacuous,
     mark: expect?.mark ?? MARK_OF_SIZE.get(recorded?.size),
     limits: expect?.limits ?? {},

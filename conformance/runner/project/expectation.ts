@@ -35,7 +35,19 @@ interface Expect {
   readonly limits: Limits;
 }
 
+/** A predicted violation. Unlike an expected one, it fails the model if it occurs, too. */
+export interface Prediction {
+  readonly expectation: Expectation;
+  readonly loc: Loc | undefined;
+  readonly isProse: boolean;
+}
+
 export interface Comments {
+  /**
+   * Set if there is no `expect` comment, but prose that may be a misspelled one. A model that has
+   * lost its bug would otherwise be expected to hold.
+   */
+  readonly prediction?: Prediction;
   readonly expect?: Expect & { readonly loc: Loc };
   /** A module's name, or its path from the configuration's folder, without `.tla`. */
   readonly module?: { readonly name: string; readonly loc: Loc };
@@ -49,15 +61,16 @@ const VACUOUS = /^expect\s+vacuous\s*:\s*(.*?)[.,]?$/i;
 const MODULE = /^module\s*:\s*([\w./-]+?)(?:\.tla)?\.?$/i;
 /** The path must begin with `.` or `..`, because a comment such as "Library: books" is prose. */
 const LIBRARY = /^library\s*:\s*(\.\.?(?:\/.*)?)$/i;
+const PREDICTION =
+  /(?:^|[.;] +)([a-z]+)(?:\s*[:=-]\s*|\s+)(violates? [\w! ]+|deadlock)\s*(?:\(.*\))?\.?$/i;
 const VERDICTS: readonly string[] = ['holds', 'violates', 'deadlock', 'skip'];
 
 /** @throws TlaError `config` if a comment is misspelled, or contradicts another one */
 export function commentsOf(source: Source): Comments {
-  let { expect, module, vacuous }: Comments = {};
+  let { expect, module, vacuous, prediction }: Comments = {};
   for (const { text, loc } of commentLines(source)) {
-    const [value, name, properties] = [EXPECT, MODULE, VACUOUS].map(
-      (pattern) => pattern.exec(text)?.[1],
-    );
+    const value = expectValue(text);
+    const [name, properties] = [MODULE, VACUOUS].map((pattern) => pattern.exec(text)?.[1]);
     if (value !== undefined) {
       const found = { ...parseExpect(value, loc), loc };
       if (expect !== undefined && expectText(expect) !== expectText(found))
@@ -82,9 +95,13 @@ export function commentsOf(source: Source): Comments {
         ...(vacuous ?? []),
         ...properties.split(/[\s,]+/).map((property) => ({ property, loc })),
       ];
-    } else refuseMisspelled(text, loc);
+    } else prediction ??= predictionIn(text, loc);
   }
-  return { ...(expect && { expect }), ...(module && { module }), ...(vacuous && { vacuous }) };
+  return {
+    ...(expect === undefined ? prediction && { prediction } : { expect }),
+    ...(module && { module }),
+    ...(vacuous && { vacuous }),
+  };
 }
 
 /**
@@ -120,8 +137,10 @@ export function expectText({ expectation, mark, limits }: Expect): string {
  * `module:` comment, and not prose.
  */
 export function isDirective(text: string): boolean {
-  return [EXPECT, MODULE, VACUOUS, ACCEPT_COMMENT, LIBRARY].some((pattern) =>
-    pattern.test(text.trim()),
+  const trimmed = text.trim();
+  return (
+    expectValue(trimmed) !== undefined ||
+    [MODULE, VACUOUS, ACCEPT_COMMENT, LIBRARY].some((pattern) => pattern.test(trimmed))
   );
 }
 
@@ -217,30 +236,20 @@ function parseVerdict(text: string): Expectation | undefined {
   };
 }
 
-/**
- * A misspelled comment must not pass for prose, because a model that has lost its bug would then be
- * expected to hold.
- */
-function refuseMisspelled(text: string, loc: Loc): void {
-  const [, key = '', separator = '', verdict = '', rest = ''] =
-    /^([a-z]+)(\s*[:=-]\s*|\s+)([a-z]+)(.*)$/i.exec(text) ?? [];
-  const isSentence =
-    separator.trim() === '' && rest.trim().split(/\s+/).length > (/^violat/i.test(verdict) ? 3 : 1);
-  const isNear =
-    nearest(key, ['expect', 'expectation']) !== undefined &&
-    nearest(verdict, VERDICTS) !== undefined &&
-    !isSentence;
-  if (isNear)
-    throw new TlaError(
-      'config',
-      `An expected verdict begins with "expect:", not with "${key}${separator.trim()}"`,
-      loc,
-    );
+/** A comment such as "Expect: no errors" is prose, but `expect: voilates Safe` is a mistake. */
+function expectValue(text: string): string | undefined {
+  const value = EXPECT.exec(text)?.[1];
+  if (value === undefined || text.startsWith('expect')) return value;
+  const [first = ''] = value.split(/\W/);
+  return nearest(first, VERDICTS) === undefined ? undefined : value;
+}
+
+/** Prose that ends like an `expect` comment for a violation, such as "Expected: deadlock". */
+function predictionIn(text: string, loc: Loc): Prediction | undefined {
+  const [, key = '', verdict = ''] = PREDICTION.exec(text) ?? [];
   // A comment inside a comment has been turned off on purpose.
-  if (/\bexpect\s*:\s*(?:holds|violates|deadlock|skip)\b/i.test(text) && !/^[\\(]\*/.test(text))
-    throw new TlaError(
-      'config',
-      '"expect:" must be at the start of its comment, so move it to a line of its own',
-      loc,
-    );
+  if (/^[\\(]\*/.test(text) || nearest(key, ['expect', 'expectation']) === undefined)
+    return undefined;
+  const expectation = parseVerdict(verdict.trim().replace(/^violate /i, 'violates '));
+  return expectation && { expectation, loc, isProse: true };
 }

@@ -2,6 +2,8 @@ import {
   type AlgorithmWarning,
   algorithmWarnings,
   type Config,
+  formatLoc,
+  hasAssertions,
   hasBehaviour,
   type Loc,
   loadModule,
@@ -13,9 +15,11 @@ import {
   usesChanceOrClock,
 } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
-import type { AcceptedNames } from '../notes/gaps.ts';
+import { type Acceptance, type AcceptedNames, type GapKind, isAccepted } from '../notes/gaps.ts';
 import { bound, type Fact } from '../notes/notes.ts';
+import type { Coverers } from './evidence.ts';
 import { acceptedIn } from './expectation.ts';
+import { COMMAND_LINE } from './overrides.ts';
 
 export interface SpecificationFiles {
   readonly spec: Source;
@@ -56,6 +60,10 @@ export interface Subject {
   readonly bounds: string | undefined;
   /** The gaps that the comments and `--accept` name. */
   readonly accepted: { readonly inConfig: AcceptedNames; readonly inCommand: AcceptedNames };
+  /** Whether the specification calls `Assert`. False if Lockstep cannot load the model. */
+  readonly hasAssertions: boolean;
+  /** What other models have covered, if they were consulted. */
+  readonly others?: Coverers;
   /** The places where a PlusCal translation does not mean what its algorithm says. */
   readonly mistranslated: readonly (AlgorithmWarning & { readonly module: string })[];
   /** The location of a definition, if it can be found. */
@@ -70,6 +78,32 @@ export interface Subject {
 /** Whether the model has behaviours, and the check for deadlocks is turned off. */
 export function allowsDeadlock({ deadlock, wanted }: Subject): boolean {
   return !deadlock && wanted?.behaves === true;
+}
+
+/** The place of a definition, which is the same in every model that has it. */
+export function placeOf(
+  subject: Subject,
+  name: string,
+): { readonly file: string; readonly text: string } {
+  const loc = subject.definitionOf(name) ?? subject.formulaOf(name);
+  if (loc === undefined) return { file: subject.spec, text: subject.spec };
+  return { file: loc.source.path, text: formatLoc(loc) };
+}
+
+/** A comment in the configuration accepts the gap, unless `--accept` does or must. */
+export function acceptanceIn(subject: Subject, kind: GapKind, name: string): Acceptance {
+  const { config: where, accepted } = subject;
+  return optionFor(subject, kind, name) ?? { syntax: 'config', where, accepted: accepted.inConfig };
+}
+
+export function inCommand({ accepted }: Subject): Acceptance {
+  return { syntax: 'option', where: 'the command', accepted: accepted.inCommand };
+}
+
+/** Returns undefined if a comment should accept the gap. That needs a configuration file. */
+export function optionFor(subject: Subject, kind: GapKind, name: string): Acceptance | undefined {
+  const option = inCommand(subject);
+  return subject.config === COMMAND_LINE || isAccepted(option, kind, name) ? option : undefined;
 }
 
 /** The settings that come from the command line. */
@@ -108,6 +142,7 @@ export function subjectOf(
     deadlock: deadlock && model.checkDeadlock,
     steps,
     isRandom: usesChanceOrClock(model),
+    hasAssertions: hasAssertions(model),
     bounds: boundsText(model),
     accepted: { inConfig: acceptedIn(files.config), inCommand: accept },
     mistranslated: mistranslatedIn(module.sources ?? []),
@@ -158,6 +193,7 @@ export function namedSubject(
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
     isRandom: model && usesChanceOrClock(model),
+    hasAssertions: model !== undefined && hasAssertions(model),
   };
 }
 

@@ -8,6 +8,7 @@ import {
   type Expectation,
   expectationOf,
   expectationText,
+  type Prediction,
   type Violation,
 } from './expectation.ts';
 import type { Subject } from './subject.ts';
@@ -70,6 +71,17 @@ export function wrongVerdict(expected: Expectation, found: Expectation): string 
   if (agree(expected, found)) return undefined;
   const text = expected.property === found.property ? expectationText : briefText;
   return `expected "${text(expected)}", but found "${text(found)}"`;
+}
+
+/** One sentence on a model that holds although it should not, or undefined. */
+export function unmetPrediction(
+  prediction: Prediction | undefined,
+  found: Expectation,
+): string | undefined {
+  if (prediction === undefined || found.verdict !== 'holds') return undefined;
+  const { expectation, loc, isProse } = prediction;
+  if (!isProse) return wrongVerdict(expectation, found);
+  return `the comment in line ${loc?.line} predicts "${briefText(expectation)}", but the model holds. If that is right, add \\* expect: holds`;
 }
 
 /**

@@ -272,7 +272,7 @@ export function verdictFields(verdict: Verdict): VerdictFields {
   return { outcome, conclusion: { label, summary, facts }, ...(gaps.length > 0 && { gaps }) };
 }
 
-function gapDocument(gap: Gap): GapDocument {
+export function gapDocument(gap: Gap): GapDocument {
   const { of: kind, name, text, isAccepted: accepted, acceptance } = gap;
   const line = acceptingLines([gap])
     .flatMap(({ lines }) => lines)

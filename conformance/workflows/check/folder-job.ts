@@ -15,9 +15,12 @@ import {
   allowsDeadlock,
   checkGaps,
   checkVerdict,
+  type Evidence,
+  evidenceOf,
   expectationText,
-  type Gap,
   limitsFact,
+  type ModelGap,
+  pastViolationGaps,
 } from '../../runner/index.ts';
 import {
   briefText,
@@ -33,6 +36,7 @@ import {
   type Report,
   refuseImpossible,
   uncheckedAfter,
+  unmetPrediction,
   verdictOf,
   wrongCounts,
   wrongVerdict,
@@ -41,7 +45,6 @@ import { type JobContext, ResultCache, shellLine } from '../../support/index-nod
 import { hasSpentBudget, limitFlags } from './limited.ts';
 import type { CheckFlags, CheckTask, Invocation } from './question.ts';
 import { checkTask, taskInputs } from './task.ts';
-import { type ActionUse, actionUses } from './untaken.ts';
 import { vacuityOfModel, type Warning } from './vacuity.ts';
 
 /**
@@ -76,8 +79,9 @@ export interface Row {
   readonly problem?: Problem;
   /** How an unexpected result differs: by a violation, by a missing one, or only in its counts. */
   readonly surprise?: 'violation' | 'no violation' | 'counts';
-  readonly gaps?: readonly Gap[] | undefined;
-  readonly actions?: readonly ActionUse[] | undefined;
+  /** After a violation, these are the gaps that the model has if that violation is expected. */
+  readonly gaps?: readonly ModelGap[] | undefined;
+  readonly evidence?: Evidence | undefined;
   readonly warnings: readonly Warning[];
   /**
    * The checks that a passing model did not finish, because its search stopped at the expected
@@ -86,7 +90,6 @@ export interface Row {
   readonly unchecked?: readonly string[] | undefined;
   /** Set if a liveness property is violated. `all` lists the model's temporal properties. */
   readonly liveness?: { readonly violated: string; readonly all: readonly string[] };
-  readonly testedParts?: readonly string[] | undefined;
   /**
    * The parts of properties that this model leaves untested, each with configurations that test it.
    */
@@ -252,7 +255,7 @@ function livenessOf({ verdict, property }: Answer, { question }: CheckTask): Pic
 // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: most branches are optional fields
 function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter): Row {
   const { subject, command, warnings: before } = task;
-  const { expectation, counts: recorded, loc, config } = job.model;
+  const { expectation, prediction, counts: recorded, loc, config } = job.model;
   const comment: Place = loc === undefined ? { file: config, line: 1 } : placeAt(loc);
   const remark = (rule: Problem['rule'], message: string): Problem => ({
     rule,
@@ -267,9 +270,14 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
   const isSimulated = job.model.limits.simulate !== undefined && found?.verdict === 'holds';
   const claimsToHold = isCutShort || found?.verdict === 'holds';
   const isMissed = isSimulated && expectation.verdict !== 'holds';
+  const wrongEnd =
+    found &&
+    (wrongVerdict(expectation, found) ??
+      unmetPrediction(isSimulated ? undefined : prediction, found));
   const wrong = isMissed
     ? `expected "${briefText(expectation)}", but no random walk shows that`
-    : found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
+    : found && (wrongEnd ?? wrongCounts(recorded, counts));
+  const unchecked = found && uncheckedAfter(found, subject);
   const vacuity = vacuityOfModel(job.model, answer, subject);
   const unproved = found?.verdict === 'holds' ? limitsFact(answer, subject).items.join('; ') : '';
   const row: Row = {
@@ -286,8 +294,8 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     ...(isSimulated && { isSimulated, found: NO_VIOLATION }),
     ...(found?.verdict === 'holds' && allowsDeadlock(subject) && { allowsDeadlock: true }),
     status: 'passed',
-    gaps: claimsToHold ? checkGaps(answer, subject) : [],
-    actions: actionUses(answer, subject, claimsToHold),
+    gaps: claimsToHold ? checkGaps(answer, subject) : pastViolationGaps(unchecked ?? [], subject),
+    evidence: evidenceOf(answer, subject, claimsToHold),
     warnings: [
       ...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)),
       ...vacuity,
@@ -298,15 +306,14 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     return {
       ...row,
       isExhaustive: checkVerdict(answer, subject).outcome === 'exhaustive',
-      testedParts: answer.search?.testedParts,
-      unchecked: uncheckedAfter(found, subject),
+      unchecked,
     };
   const { report, document } = present(answer, task);
   const cause = problemsOf(report).find(({ isNoted }) => !isNoted)?.problem;
   const failed = { ...row, document, ways: report.exhibits?.().ways ?? [] };
   if (wrong !== undefined) {
     // If only the counts differ, the violation itself is the expected one.
-    const isWrongVerdict = found !== undefined && wrongVerdict(expectation, found) !== undefined;
+    const isWrongVerdict = wrongEnd !== undefined;
     const violation = isWrongVerdict ? cause : undefined;
     const surprise = found?.verdict === 'holds' ? 'no violation' : 'violation';
     const problem = violation && {

@@ -51,8 +51,9 @@ export function planFolder(cwd: string, folder: string, { include }: CheckFlags)
 }
 
 /**
- * The plan for models that the user has named. Each must hold, as a single model must, whatever
- * its comment expects. A default model that is marked `skip` is left out, as in a folder.
+ * The plan for models that the user has named. As for a single model, a violation fails even if it
+ * is expected, and so does a missing one. A default model that is marked `skip` is left out, as in
+ * a folder.
  */
 export function planModels(
   cwd: string,
@@ -69,6 +70,7 @@ export function planModels(
       expectation: HOLDS,
       isStated: false,
       loc: undefined,
+      prediction: constant === undefined && stated !== undefined ? predictionOf(stated) : undefined,
       vacuous: stated?.vacuous,
       mark: stated?.mark,
       limits: walks === undefined ? {} : { simulate: walks.count, depth: walks.depth },
@@ -84,6 +86,10 @@ export function planModels(
     unusable: [],
     foreign: [],
   };
+}
+
+function predictionOf({ expectation, loc, prediction }: ConfigModel): ConfigModel['prediction'] {
+  return expectation.verdict === 'holds' ? prediction : { expectation, loc, isProse: false };
 }
 
 /**

@@ -1,12 +1,47 @@
 /** Judges the rows of a run together, because one model may test what another leaves out. */
+import { coverersOf, type Evidence, type ModelGap, settled } from '../../runner/index.ts';
 import { NO_VIOLATION, type Row } from './folder-job.ts';
 
-/** @param failsOnVacuity whether every vacuity warning that remains fails its model */
-export function judgedRows(rows: readonly Row[], failsOnVacuity: boolean): readonly Row[] {
-  const testers = new Map(
-    rows.flatMap(({ config, testedParts = [] }) => testedParts.map((id) => [id, config] as const)),
-  );
-  return rows.map((row) => withGaps(withVacuity(row, testers, failsOnVacuity)));
+/**
+ * Keeps only the gaps that a run can judge. A model that has failed has none, and might have taken
+ * the actions that the other models of its module leave out.
+ * @param isShare whether other machines check the other models, so that `merge` has to decide
+ */
+export function withDecidableGaps(rows: readonly Row[], isShare: boolean): readonly Row[] {
+  const failed = new Set(rows.flatMap(({ spec, problem }) => (problem === undefined ? [] : spec)));
+  return rows.map((row) => {
+    const isDecidable = ({ of, closing, isAccepted }: ModelGap): boolean =>
+      row.problem === undefined &&
+      !(isShare && closing !== undefined && !isAccepted) &&
+      !(of === 'untaken' && failed.has(row.spec));
+    return { ...row, gaps: row.gaps?.filter(isDecidable) };
+  });
+}
+
+/**
+ * @param siblings the evidence of the models that the run has left out
+ * @param failsOnVacuity whether every vacuity warning that remains fails its model
+ */
+export function judgedRows(
+  rows: readonly Row[],
+  siblings: readonly Evidence[],
+  failsOnVacuity: boolean,
+): readonly Row[] {
+  const coverers = coverersOf([...rows.flatMap(({ evidence }) => evidence ?? []), ...siblings]);
+  const reported = new Set<string>();
+  // One comment accepts an action for all models, so only the first model reports it.
+  const isNew = ({ of, closing }: ModelGap): boolean => {
+    if (of !== 'untaken') return true;
+    const id = String(closing?.ids);
+    if (reported.has(id)) return false;
+    reported.add(id);
+    return true;
+  };
+  return rows.map((row) => {
+    const { gaps } = settled(row.gaps ?? [], coverers);
+    const own = { ...row, gaps: gaps.filter(isNew) };
+    return withGaps(withVacuity(own, coverers.covering, failsOnVacuity));
+  });
 }
 
 /**
@@ -28,9 +63,6 @@ function withVacuity(row: Row, testers: ReadonlyMap<string, string>, isFailure: 
   const judged = {
     ...row,
     testedElsewhere,
-    gaps: row.gaps?.filter(
-      ({ isAccepted, parts }) => isAccepted || !parts?.every((id) => testers.has(id)),
-    ),
     warnings: left.filter((warning) => warning !== problem),
   };
   return problem === undefined ? judged : { ...judged, status: 'vacuous', problem };

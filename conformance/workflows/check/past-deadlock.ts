@@ -7,6 +7,7 @@
  * for the violations that no deadlock causes.
  */
 
+import { ANY_PROPERTY } from '../../runner/index.ts';
 import type { Problem } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import type { FolderJob, Row } from './folder-job.ts';
@@ -64,7 +65,13 @@ function hasGoneFurther(third: Row, second: Row): boolean {
 function pastDeadlockJob(job: FolderJob): FolderJob {
   return {
     ...job,
-    model: { ...job.model, expectation: { verdict: 'holds' }, limits: {}, counts: {} },
+    model: {
+      ...job.model,
+      expectation: { verdict: 'holds' },
+      prediction: undefined,
+      limits: {},
+      counts: {},
+    },
     flags: {
       ...job.flags,
       deadlock: false,
@@ -82,8 +89,9 @@ function withPastDeadlock(first: Row, second: Row): Row {
     ...fresh,
     ...(cached && second.cached && { cached }),
     seconds: first.seconds + second.seconds,
-    gaps: second.gaps,
-    actions: second.actions ?? first.actions,
+    // The first search has checked for deadlocks, so the model does check something.
+    gaps: second.gaps?.filter(({ of, name }) => of !== 'unchecked' || name !== ANY_PROPERTY),
+    evidence: second.evidence ?? first.evidence,
   };
   const { problem, unproved } = second;
   if (problem === undefined)

@@ -1,9 +1,16 @@
 /** Chooses the settings to propose for a model that did not pass its trial. */
 import { posix } from 'node:path';
 import { orUndefined, parseConfig, type Source } from '../../checker/index.ts';
-import { commentsOf, expectationText, type Limits, limitsText } from '../../runner/index.ts';
+import {
+  acceptingLines,
+  commentsOf,
+  expectationText,
+  type Gap,
+  type Limits,
+  limitsText,
+} from '../../runner/index.ts';
 import type { ConfigModel } from '../../runner/index-node.ts';
-import { counted, DEPTH } from '../../support/index.ts';
+import { counted, DEPTH, groupBy } from '../../support/index.ts';
 import type { Row } from '../check/folder-job.ts';
 import type { ExistingTools } from './existing-tools.ts';
 import { fittingModules, missingImport, pathFrom, type Repository } from './module-search.ts';
@@ -17,6 +24,7 @@ export const PROPOSAL_KINDS = [
   'simulate',
   'states',
   'skip',
+  'gap',
   'parse',
 ] as const;
 
@@ -170,6 +178,8 @@ export function verdictObstacle(
       proposals: isLikelyMeant ? [...expected, ...turnOff] : [...turnOff, ...expected],
     };
   }
+  if (!isStated && model.prediction !== undefined && row.surprise === 'no violation')
+    return { ...about, finding: problem?.message ?? found, proposals: [HOLDS_ANYWAY] };
   if (isStated || found === expectationText(model.expectation))
     return { ...about, finding: problem?.message ?? found, proposals: [] };
   const { timeLimit: _, ...limits } = model.limits;
@@ -177,6 +187,28 @@ export function verdictObstacle(
     "Only for a deliberate bug. CI then fails if this violation disappears, and does not check the model's other properties.";
   return { ...about, proposals: [{ kind: 'violation', line: expectLine(found, limits), effect }] };
 }
+
+/** For the open gaps of a model that ends as expected. Each line to add is a question. */
+export function gapObstacles(path: string, gaps: readonly Gap[]): readonly Obstacle[] {
+  const open = gaps.filter(({ isAccepted }) => !isAccepted);
+  const byLine = groupBy(open, ({ of, name }) => (of === 'vacuous' ? `${of} ${name}` : of));
+  return [...byLine.values()].map((some) => ({
+    path,
+    finding: `has the gap ${some[0].of}: ${some.map(({ text }) => text).join('; ')}`,
+    proposals: acceptingLines(some).flatMap(({ lines }) =>
+      lines.map((line): Proposal => ({ kind: 'gap', line, effect: GAP_EFFECT })),
+    ),
+  }));
+}
+
+const GAP_EFFECT =
+  'Only if that is intended. A gap often points to a typo, or to a model that is too small.';
+
+const HOLDS_ANYWAY: Proposal = {
+  kind: 'gap',
+  line: expectLine('holds', {}),
+  effect: 'Only if that comment is outdated, or is about another model.',
+};
 
 const NO_DEADLOCK: Proposal = {
   kind: 'no-deadlock',

@@ -6,10 +6,13 @@ import { orUndefined, type Source, TlaError } from '../../checker/index.ts';
 import { limitsText } from '../../runner/index.ts';
 import { type ConfigModel, configModel, recordedFor } from '../../runner/index-node.ts';
 import { errorRow, type FolderJob, type Row } from '../check/folder-job.ts';
+import { judgedRows, withDecidableGaps } from '../check/judged-rows.ts';
+import { searchSiblings } from '../check/siblings.ts';
 import { wasTooLarge } from '../check/too-large.ts';
 import { withLine } from './config-edits.ts';
 import {
   errorObstacle,
+  gapObstacles,
   libraryObstacle,
   type Obstacle,
   type Proposal,
@@ -41,6 +44,13 @@ export interface Trial {
    */
   readonly open: readonly Obstacle[];
   readonly isDone: boolean;
+  /** The result of the last run. */
+  readonly row?: Row | undefined;
+}
+
+/** Whether the time of the trial ran out, although the model needs no setting. */
+export function isUndecided({ row, open, confirmed }: Trial): boolean {
+  return open.length === 0 && !confirmed.some(isSkip) && row !== undefined && wasTooLarge(row);
 }
 
 export async function tryModels(
@@ -67,11 +77,52 @@ export async function tryModels(
       const row = rows.find(({ config }) => config === trial.original.path);
       const obstacle =
         'model' in start ? row && obstacleIn(context, trial, start.model, row) : start;
+      const tried = { ...trial, row };
       trials[index] =
-        obstacle === undefined ? finished(trial, row) : await answered(trial, obstacle, host);
+        obstacle === undefined ? finished(tried) : await answered(tried, obstacle, host);
     }
   }
-  return trials;
+  return withGaps(context, trials, host);
+}
+
+/** Judges the models together, as the workflow's command will, and asks about the open gaps. */
+async function withGaps(
+  { root }: TrialContext,
+  trials: readonly Trial[],
+  host: TrialHost,
+): Promise<readonly Trial[]> {
+  const rows = withDecidableGaps(trials.flatMap(rowInCi), false);
+  const done = trials.map(({ original }) => original.path);
+  const { evidence } = await searchSiblings(rows, { cwd: root, flags: { deadlock: true }, done });
+  const judged = judgedRows(rows, evidence, false);
+
+  const asked: Trial[] = [];
+  for (const trial of trials) {
+    const { path } = trial.original;
+    const [confirmed, open] = [[...trial.confirmed], [...trial.open]];
+    const { gaps = [] } = judged.find(({ config }) => config === path) ?? {};
+    for (const obstacle of gapObstacles(path, gaps)) {
+      // Behind another obstacle, the gap rests on a proposal that the user has not confirmed.
+      const chosen = trial.open.length === 0 ? await host.confirm(obstacle) : undefined;
+      if (chosen !== undefined) confirmed.push(chosen);
+      else if (trial.open.length === 0 || host.looksAhead) open.push(obstacle);
+    }
+    asked.push({ ...trial, confirmed, open });
+  }
+  return asked;
+}
+
+/** The row that the model will have with its proposals, if the workflow checks it at all. */
+function rowInCi(trial: Trial): readonly Row[] {
+  const { row, confirmed } = trial;
+  if (row === undefined || confirmed.some(isSkip)) return [];
+  if (appliedIn(trial).at(-1)?.kind !== 'violation') return [row];
+  const { problem: _, ...expected } = row;
+  return [{ ...expected, status: 'passed' }];
+}
+
+function isSkip({ kind }: Proposal): boolean {
+  return kind === 'skip';
 }
 
 export function withProposals(config: Source, proposals: readonly Proposal[]): Source {
@@ -154,9 +205,9 @@ function obstacleIn(
  * Drops a limit that the model did not reach, because it would only weaken the check once the model
  * grows.
  */
-function finished(trial: Trial, row: Row | undefined): Trial {
+function finished(trial: Trial): Trial {
   const confirmed = trial.confirmed.filter(
-    ({ kind }) => kind !== 'states' || row?.isCutShort === true,
+    ({ kind }) => kind !== 'states' || trial.row?.isCutShort === true,
   );
   return { ...trial, confirmed, isDone: true };
 }

@@ -36,6 +36,7 @@ describe('an action that one model does not take', () => {
       tank(5, 'INVARIANT Small \\* expect: violates Small'),
     ],
     ['a simulated model takes it', tank(3, '\\* expect: holds (simulate 9)')],
+    ['a slow model takes it, although the run leaves it out', tank(3, '\\* expect: holds (slow)')],
     ['another configuration accepts it', tank(2, '\\* accept untaken: Other, Spill')],
   ])('is no gap if %s', async (_, other) => {
     writeTanks(other);
@@ -45,7 +46,7 @@ describe('an action that one model does not take', () => {
 
   it.each([
     ['no other model takes it', tank(2)],
-    ['the model that takes it is left out', tank(3, '\\* expect: holds (slow)')],
+    ['the model that takes it is skipped', tank(3, '\\* expect: skip, because it is old')],
     ['the comment names another action', tank(2, '\\* accept untaken: Fill')],
   ])('is a gap if %s', async (_, other) => {
     writeTanks(other);
@@ -68,13 +69,18 @@ describe('an action that one model does not take', () => {
     expect((await check('.')).code).toBe(0);
   });
 
-  it.each([[['Tank.tla']], [['Tank.tla', '--model', 'other,more']]])(
-    'is only stated for models that the user names (%j)',
-    async (args) => {
-      writeTanks(tank(2));
-      folder.write({ 'Tank_more.cfg': tank(0) });
-      const { code, out } = await check(...args);
-      expect([code, out]).toEqual([0, expect.stringMatching(/\nNever taken +Spill\n/)]);
+  it.each([
+    [3, 0],
+    [2, 21],
+  ])(
+    'is judged with the siblings of the models that the user names (Top = %i)',
+    async (top, code) => {
+      folder.write({
+        ...spec('Tank', TANK, tank(top)),
+        'Tank_a.cfg': tank(0),
+        'Tank_b.cfg': tank(1),
+      });
+      expect((await check('Tank.tla', '--model', 'a,b')).code).toBe(code);
     },
   );
 
@@ -108,16 +114,17 @@ describe('an action that one model does not take', () => {
 });
 
 describe('a property that a model never tests', () => {
-  it('is a gap of that model in its row, in its shard and after merge', async () => {
-    folder.write({ ...spec('Tank', TANK, tank(1, 'INVARIANT Quiet')), 'Tank_3.cfg': tank(3) });
-    const shards = [await check('.', '--shard', '1/2'), await check('.', '--shard', '2/2')];
-    expect(shards.map(({ code }) => code).sort()).toEqual([0, 21]);
-
-    const { code, out } = await folder.run(['merge']);
-    expect([code, out]).toEqual([
-      21,
-      expect.stringMatching(/VACUOUS +Tank.cfg +Tank +no violation/),
-    ]);
+  it('is a gap of that model after merge, unless another shard tests it', async () => {
+    const merged = async (other: string): ReturnType<Folder['run']> => {
+      folder.write({ ...spec('Tank', TANK, tank(1, 'INVARIANT Quiet')), 'Tank_3.cfg': other });
+      for (const shard of ['1/2', '2/2']) expect((await check('.', '--shard', shard)).code).toBe(0);
+      return folder.run(['merge']);
+    };
+    expect(await merged(tank(3))).toMatchObject({
+      code: 21,
+      out: expect.stringMatching(/VACUOUS +Tank.cfg +Tank +no violation/),
+    });
+    expect((await merged(tank(3, 'INVARIANT Quiet'))).code).toBe(0);
   });
 
   it('is a gap in the search past an expected deadlock', async () => {
@@ -129,6 +136,38 @@ describe('a property that a model never tests', () => {
       expect.stringMatching(/`x = 7` is false.*expect vacuous: Never/s),
     ]);
   });
+});
+
+describe('a property beside an expected violation', () => {
+  const BUG = tank(4, 'INVARIANTS Low Small\n\\* expect: violates Low');
+
+  it.each([
+    ['no other model lists it', tank(3, 'INVARIANT Low'), 21],
+    ['another model lists it beside its own violation', BUG, 21],
+    ['it holds in another model', tank(3, 'INVARIANT Small'), 0],
+    [
+      'another model expects its violation',
+      tank(5, 'INVARIANT Small \\* expect: violates Small'),
+      0,
+    ],
+  ])('if %s', async (_, other, code) => {
+    folder.write({ ...spec('Tank', TANK, BUG), 'Tank_other.cfg': other });
+    const ran = await check('.');
+    expect([ran.code, ran.out.includes('accept unchecked: Small')]).toEqual([code, code === 21]);
+  });
+});
+
+it.each([
+  [['.'], 'Expected: violates Low'],
+  [['Tank.tla', '--model', 'a,b'], 'expect: violates Low'],
+])('%j fails if a model holds despite "%s"', async (args, comment) => {
+  folder.write({
+    ...spec('Tank', TANK, tank(3)),
+    'Tank_a.cfg': tank(3, '\\* Expected: HOLDS'),
+    'Tank_b.cfg': tank(3, `INVARIANT Low \\* ${comment}`),
+  });
+  const { code, out } = await check(...args);
+  expect([code, out]).toEqual([20, expect.stringMatching(/ok +Tank_a.*UNEXPECTED +Tank_b/s)]);
 });
 
 it('a violation outranks changed counts in the verdict, the details and the reports', async () => {

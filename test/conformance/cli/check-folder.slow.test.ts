@@ -190,9 +190,9 @@ describe('lockstep check FOLDER', () => {
     const { code, out } = await folder.run(['check', '.', '--fail-on-vacuity', '--json']);
     expect([code, JSON.parse(out).models[0]]).toMatchObject([
       0,
-      { warnings: [], testedElsewhere: Array(3).fill({ by: ['M_more.cfg'] }) },
+      { warnings: [], testedElsewhere: Array(2).fill({ by: ['M_more.cfg'] }) },
     ]);
-    expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(21);
+    expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(0);
   });
 
   it.each(['IsHigh <- IsLow', 'IsHigh = TRUE'])(
@@ -221,11 +221,11 @@ describe('lockstep check FOLDER', () => {
     ]);
   });
 
-  it('a wholly vacuous property fails although another model tests it, and `lockstep merge` judges the parts of all shards', async () => {
+  it('`lockstep merge` judges the properties and parts of all shards', async () => {
     folder.write({
       'M.cfg': config('', 'INVARIANT Parts', 2),
       'M_late.cfg': config('', 'INVARIANT Late', 2),
-      'M_more.cfg': config('', 'INVARIANT Late Parts', 4),
+      'M_more.cfg': config('', 'INVARIANT Parts', 4),
     });
     for (const shard of ['1/3', '2/3', '3/3'])
       await folder.run(['check', '.', '--fail-on-vacuity', '--shard', shard]);

@@ -155,7 +155,8 @@ it('an expected violation names the checks that it cuts short', async () => {
     '--json',
   );
   expect(JSON.parse(out)).toMatchObject({
-    verdict: 'ok',
+    verdict: 'incomplete',
+    gaps: [{ name: 'Small' }, { name: 'Settles' }],
     models: [{ unchecked: ['Small', 'Settles', 'deadlock'] }],
   });
 });

@@ -95,13 +95,13 @@ describe('text output', () => {
     expect(out).toMatch(/x = << \[.*number \|-> 1.*\],\n {9}\[/);
   });
 
-  it('check warns of actions that were never taken in a complete search', async () => {
+  it('check marks an action that was never taken, and lists it as a gap', async () => {
     folder.write(
       spec('M', "Init == x = 0\nStay == x' = x\nNever == x > 9 /\\ x' = x\nNext == Stay \\/ Never"),
     );
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(/^Never +0 +0 +never taken$/m);
-    expect(out).toMatch(/^Never taken +Never$/m);
+    expect(out).toMatch(/^Gaps +Never \(M.tla:6:1\), which is never taken$/m);
   });
 
   it('`check` says that a liveness property is not checked if the CONSTRAINT excludes every fair behaviour', async () => {

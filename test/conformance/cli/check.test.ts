@@ -127,7 +127,8 @@ describe('a verdict', () => {
 
   it('--no-deadlock turns off the deadlock check', async () => {
     folder.write(spec('M', counter));
-    const ran = await folder.run(['check', 'M.tla', '--no-deadlock']);
+    const accept = ['--accept', 'unchecked=properties'];
+    const ran = await folder.run(['check', 'M.tla', '--no-deadlock', ...accept]);
     expect(ran.code).toBe(0);
     expect(ran.out).not.toMatch(/no deadlock/);
   });
@@ -398,8 +399,8 @@ describe('--json', () => {
     folder.write(
       spec(
         'M',
-        "Init == x = 0\nStep(n) == x < 3 /\\ x' = x + n\nNever == x > 9 /\\ x' = x\nNext == (\\E n \\in {1} : Step(n)) \\/ Never",
-        'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n',
+        "Init == x = 0\nStep(n) == x < 3 /\\ x' = x + n\nNever == x > 9 /\\ x' = x\nNext == (\\E n \\in {1} : Step(n)) \\/ Never\nSmall == x < 4",
+        'INIT Init\nNEXT Next\nINVARIANT Small\nCHECK_DEADLOCK FALSE\n\\* accept untaken: Never\n',
       ),
     );
     const ran = await folder.run(['check', 'M.tla', '--json']);

@@ -21,7 +21,13 @@ Next == Up \\/ Back \\/ Lost`;
 
   it('--coverage marks actions that never fired and guards that were never true or never false', async () => {
     folder.write(spec('M', ONE_SIDED, CONFIG));
-    const { code, out } = await folder.run(['check', 'M.tla', '--coverage']);
+    const { code, out } = await folder.run([
+      'check',
+      'M.tla',
+      '--coverage',
+      '--accept',
+      'untaken=Lost',
+    ]);
     expect(code).toBe(0);
     const line = (text: string): string => out.split('\n').find((l) => l.includes(text)) ?? '';
     expect(line('x < 2')).toMatch(/^ {2}M\.tla:\d+:7 +x < 2 +2 +1$/);

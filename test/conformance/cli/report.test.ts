@@ -35,7 +35,14 @@ function shown(html: string): string {
 
 test('the HTML report of check shows what was checked, the coverage gaps and the number of states per depth', async () => {
   folder.write(COUNTER);
-  const { code, out } = await folder.run(['check', 'Up.tla', '--report', 'made/for/it']);
+  const { code, out } = await folder.run([
+    'check',
+    'Up.tla',
+    '--report',
+    'made/for/it',
+    '--accept',
+    'untaken=Down',
+  ]);
   expect(code).toBe(0);
   // --report collects coverage without printing it.
   expect(out).not.toContain('seen both true and false');

@@ -16,7 +16,8 @@ beforeEach(() => {
   folder = new Folder();
   folder.write({
     'Mine.tla': MINE,
-    'Mine.cfg': 'CONSTANT Value = {a, b}\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n',
+    'Mine.cfg':
+      'CONSTANT Value = {a, b}\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n\\* accept unchecked: properties\n',
   });
 });
 afterEach(() => folder.remove());

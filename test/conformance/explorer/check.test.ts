@@ -50,7 +50,7 @@ const STALE = translated(algorithm(2)).replace('while x < 2', 'while x < 4');
  */
 const CASES: readonly (readonly [string, string, string, string, boolean?])[] = [
   ['properties that hold', COUNTER, 'SPECIFICATION Spec\nINVARIANT Small\nPROPERTY Back', 'ok'],
-  ['no property', COUNTER, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE', 'ok'],
+  ['no property', COUNTER, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE', 'incomplete'],
   ['a vacuous invariant', COUNTER, 'SPECIFICATION Spec\nINVARIANT Idle', 'incomplete'],
   [
     'an accepted vacuous invariant',

@@ -568,6 +568,11 @@ export function hasEffects(model: Model): boolean {
   );
 }
 
+/** Whether the model calls `Assert`, which checks something without a listed property. */
+export function hasAssertions(model: Model): boolean {
+  return uses(model, (_x, native) => native === 'TLC!Assert');
+}
+
 /** Whether evaluating a constraint has a visible effect on registers, files or printed output. */
 export function constraintsShow(model: Model): boolean {
   const constraints = [...model.constraints, ...model.actionConstraints, ...(model.possible ?? [])];

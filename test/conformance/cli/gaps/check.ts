@@ -12,6 +12,8 @@ Never == x = 7 => FALSE
 ====
 `;
 
+const COUNTING = LIGHT.replace(' \\/ Reset', '');
+
 const CONFIG = 'INIT Init\nNEXT Next\n';
 
 const BINDING = `import { liveBinding } from 'lockstep-consensus/live';
@@ -34,20 +36,20 @@ end algorithm *)
 const translated = translatePlusCal({ path: 'Count.tla', text: STALE_READ }).text;
 
 /**
- * The gaps `unsound` and `unchecked` need a fake TLC or Apalache, so `check-engine.slow.test.ts`
- * and `check-apalache.slow.test.ts` have them.
+ * The gap `unsound`, and `unchecked` of an engine, need a fake TLC or Apalache, so
+ * `check-engine.slow.test.ts` and `check-apalache.slow.test.ts` have them.
  */
 export const OF_CHECK: readonly GapExample[] = [
   {
     kind: 'vacuous',
     title: 'in one model',
-    files: { 'Light.tla': LIGHT, 'Light.cfg': `${CONFIG}INVARIANT Never\n` },
+    files: { 'Light.tla': COUNTING, 'Light.cfg': `${CONFIG}INVARIANT Never\n` },
     command: ['check', 'Light.tla'],
   },
   {
     kind: 'vacuous',
     title: 'in a model without a configuration',
-    files: { 'Light.tla': LIGHT },
+    files: { 'Light.tla': COUNTING },
     command: ['check', 'Light.tla', '--invariant', 'Never'],
   },
   {
@@ -63,7 +65,7 @@ export const OF_CHECK: readonly GapExample[] = [
     kind: 'vacuous',
     title: 'in conform',
     files: {
-      'Light.tla': LIGHT.replace(' \\/ Reset', ''),
+      'Light.tla': COUNTING,
       'Light.cfg': `${CONFIG}INVARIANT Never\n`,
       'binding.mjs': BINDING,
     },
@@ -77,6 +79,33 @@ export const OF_CHECK: readonly GapExample[] = [
     title: 'in a folder, with a cache',
     files: { 'Light.tla': LIGHT, 'Light.cfg': CONFIG },
     command: ['check', '.', '--cache', '.cache'],
+  },
+  {
+    kind: 'untaken',
+    title: 'in one model',
+    files: { 'Light.tla': LIGHT, 'Light.cfg': CONFIG },
+    command: ['check', 'Light.tla'],
+  },
+  {
+    kind: 'untaken',
+    title: 'in a model without a configuration',
+    files: { 'Light.tla': LIGHT },
+    command: ['check', 'Light.tla', '--init', 'Init'],
+  },
+  {
+    kind: 'unchecked',
+    title: 'in a model without a property',
+    files: { 'Light.tla': COUNTING, 'Light.cfg': `${CONFIG}CHECK_DEADLOCK FALSE\n` },
+    command: ['check', 'Light.tla'],
+  },
+  {
+    kind: 'unchecked',
+    title: 'past an expected violation',
+    files: {
+      'Light.tla': COUNTING.replace('====', 'Zero == x = 0\n===='),
+      'Light.cfg': `${CONFIG}INVARIANTS Zero Never\n\\* expect: violates Zero\n`,
+    },
+    command: ['check', '.'],
   },
   {
     kind: 'mistranslated',

@@ -320,6 +320,7 @@ it('a counterexample survives being copied to another thread', () => {
     generated: 2,
     initial: 1,
     taken: Float64Array.of(1),
+    cutOff: Float64Array.of(1),
     guards: undefined,
     instances: [-1, 0],
     states: [[heap.str('state 0')], [heap.str('state 1')]],

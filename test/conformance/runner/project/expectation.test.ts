@@ -46,14 +46,28 @@ describe('an expect comment', () => {
     ['\\* expect: violates', /is not an expected verdict/],
     ['\\* expect: violates A and B', /is not an expected verdict/],
     ['\\* expect: holds (slwo)', /is not a setting/],
-    ['\\* expected: deadlock', /begins with "expect:", not with "expected:"/],
-    ['\\* exepct: violate Safe', /not with "exepct:"/],
-    ['\\* expect violates Safe', /not with "expect"/],
-    ['\\* A bug. Expect: violates Safe', /at the start of its comment/],
     ['\\* expect: holds\n\\* expect: deadlock', /contradicts the expect comment in line 1/],
     ['\\* module: A\n\\* module: B', /contradicts the module comment in line 1/],
   ])('the malformed or contradictory "expect:" comment %j is rejected', (text, message) => {
     expect(() => read(text)).toThrow(message);
+  });
+
+  it.each([
+    ['\\* expected: deadlock', 'deadlock'],
+    ['\\* exepct: violate Safe', 'violates Safe'],
+    ['\\* expect violates Safe (slow)', 'violates Safe'],
+    ['\\* A bug. Expect: violates Safe', 'violates Safe'],
+    ['\\* Expected: HOLDS', undefined],
+    ['\\* Expect: no deadlock', undefined],
+    ['\\* Expect deadlock if there are two servers.', undefined],
+    ['\\* We never expect deadlock', undefined],
+    ['\\* \\* expect: deadlock', undefined],
+  ])('the prose %j sets no expectation, and predicts: %s', (text, predicted) => {
+    const { expect: stated, prediction } = read(text);
+    expect([stated, prediction && expectationText(prediction.expectation)]).toEqual([
+      undefined,
+      predicted,
+    ]);
   });
 });
 

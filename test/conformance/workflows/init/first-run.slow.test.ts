@@ -40,6 +40,42 @@ const init = (...more: string[]): Promise<Ran> => folder.run([...INIT, ...more])
 const check = (...more: string[]): Promise<Ran> =>
   folder.run(['check', '.', '--workers', '1', ...more]);
 
+describe('gaps', () => {
+  const body = String.raw`CONSTANT Top
+Init == x = 0
+Fill == x' = (x + 1) % Top
+Spill == x = 3 /\ x' = 0
+Next == Fill \/ Spill
+Safe == x = 3 => x > 0
+Zero == x = 0`;
+  const config = (top: number, more = ''): string => `${BASE}CONSTANT Top = ${top}\n${more}`;
+
+  it.each([
+    [config(2), '\\* expect vacuous: Safe\n\\* accept untaken: Spill\n'],
+    [config(4, 'INVARIANT Zero\n'), '\\* expect: violates Zero\n\\* accept unchecked: Safe\n'],
+    [config(4, '\\* Expected: deadlock\n'), '\\* expect: holds\n'],
+  ])('keep a model from being ready until its lines are added: %j', async (text, lines) => {
+    folder.write(spec('M', body, text));
+    expect((await init()).out).toContain('0 ready, 1 not ready');
+    expect((await check()).code).not.toBe(0);
+
+    expect((await init('--accept', 'all')).out).toContain(': 1 ready.');
+    expect([folder.read('M.cfg'), (await check()).code]).toEqual([text + lines, 0]);
+  });
+
+  it.each(['', '\\* expect: holds (slow)\n'])('are closed by another model: %j', async (mark) => {
+    folder.write({ ...spec('M', body, config(2)), 'M_more.cfg': config(4, mark) });
+    expect((await init()).out).toMatch(/: \d ready\./);
+    expect((await check()).code).toBe(0);
+  });
+
+  it('does not call a model ready whose trial has not ended', async () => {
+    folder.write(endless('x >= 0', '\\* expect: violates Safe\n'));
+    const { out } = await folder.run(['init', '--ci', '--trial-seconds', '1']);
+    expect(out).toContain('0 ready, 1 unfinished.');
+  });
+});
+
 describe('proposals', () => {
   it('lists all that a model needs, and adds only those that are confirmed', async () => {
     folder.write(LAYERED);
@@ -71,7 +107,7 @@ describe('proposals', () => {
   it('keeps a BOM and CRLF, and ends the last line', async () => {
     const saved = '\ufeffINIT Init\r\nNEXT Next \\* no newline';
     folder.write({ ...finite(), 'M.cfg': saved });
-    await init('--accept', 'all');
+    await init('--accept', 'no-deadlock');
     expect(folder.read('M.cfg')).toBe(`${saved}\r\nCHECK_DEADLOCK FALSE\r\n`);
   });
 
