@@ -9,45 +9,26 @@
  * Tests: test/conformance/runner/pure/proposals.test.ts and renaming.test.ts.
  */
 import type { Heap } from '../../checker/index.ts';
-import { attempt, groupBy, listOf, once, sumOf, uniqueBy } from '../../support/index.ts';
-import type { SpecState } from '../compare/collector.ts';
-import { fits } from '../compare/matcher.ts';
-import type { SpecEdge } from '../compare/spec-graph.ts';
-import { toJson } from '../compare/to-json.ts';
-import { fieldName } from '../compare/witnesses.ts';
-import { quoted } from '../notes/gaps.ts';
-import type { Action, Actions } from './actions.ts';
+import { groupBy, listOf, once, sumOf, uniqueBy } from '../../support/index.ts';
+import type { Actions } from './actions.ts';
 import { type Field, fieldsOf, nameOfField, UNTAGGED } from './events.ts';
-
-/** One event of one node. */
-export interface Sample {
-  readonly event: unknown;
-  readonly node: string | number | undefined;
-  /** The action that its name or its entry gives it. */
-  readonly named: string | undefined;
-  /** For each time that it changed a variable, the steps that may stand for that. */
-  readonly effects: (readonly (readonly [from: SpecState, step: SpecEdge])[])[];
-}
+import {
+  accessText,
+  keyText,
+  literalText,
+  NODE,
+  ProposedStep,
+  type Sample,
+  type Seen,
+  type Source,
+  wordsOf,
+} from './proposed-step.ts';
 
 export interface Proposal {
   readonly lines: readonly string[];
   /** The names of the fields that the entry uses, and of those that it leaves out. */
   readonly used: readonly string[];
   readonly left: readonly string[];
-}
-
-/** A sample with the names of the actions that may stand for each of its effects. */
-interface Seen extends Sample {
-  readonly fields: readonly Field[];
-  readonly actions: readonly (readonly string[])[];
-}
-
-/** A field of the events, or the node, which may be the value of a parameter. */
-interface Source {
-  /** Undefined for the node. */
-  readonly field: Field | undefined;
-  readonly code: string;
-  valueIn(seen: Seen): unknown;
 }
 
 /** The events that satisfy some conditions, and the step that they mean. */
@@ -58,8 +39,6 @@ interface Branch {
   readonly left: readonly Source[];
   readonly doubts: readonly string[];
 }
-
-const NODE: Source = { field: undefined, code: 'id', valueIn: ({ node }) => node };
 
 /** A field with more values than this is an argument, and tells no kinds of events apart. */
 const MAX_BRANCHES = 20;
@@ -113,22 +92,19 @@ export class Proposals {
     const isNamed = seen.every(({ named }) => named !== undefined);
     const alike = isNamed ? [] : this.namedLike(name);
     const decider = alike.length > 0 ? undefined : deciderIn(seen, sources, name === '');
-    if (decider === undefined) return [this.branchOf(seen, alike, sources, deciders)];
+    if (decider === undefined) return [this.branchOf(seen, name, alike, sources, deciders)];
 
-    return [...groupBy(seen, decider.valueIn)].flatMap(([value, own]) =>
-      this.branchesOf(own, typeof value === 'string' ? value : '', [...deciders, decider]).map(
-        (branch) => {
-          const literal = typeof value === 'string' ? quoted(value) : String(value);
-          return {
-            ...branch,
-            conditions: [`${decider.code} === ${literal}`, ...branch.conditions],
-          };
-        },
-      ),
-    );
+    return [...groupBy(seen, decider.valueIn)].flatMap(([value, own]) => {
+      const condition = `${decider.code} === ${literalText(value)}`;
+      const inner = this.branchesOf(own, typeof value === 'string' ? value : '', [
+        ...deciders,
+        decider,
+      ]);
+      return inner.map((branch) => ({ ...branch, conditions: [condition, ...branch.conditions] }));
+    });
   }
 
-  /** The actions with the words of this name, or else those whose words end or begin it. */
+  /** The actions with the words of this name, or else those with more or fewer of them. */
   private namedLike(name: string): readonly string[] {
     const words = wordsOf(name);
     const within = (few: readonly string[], many: readonly string[]): boolean =>
@@ -141,6 +117,7 @@ export class Proposals {
 
   private branchOf(
     seen: readonly Seen[],
+    name: string,
     alike: readonly string[],
     fields: readonly Source[],
     deciders: readonly Source[],
@@ -148,11 +125,13 @@ export class Proposals {
     const effects = seen.flatMap(({ actions }) => actions);
     const names = alike.length > 0 ? alike : [...new Set(effects.flat())];
     const candidates = names
-      .flatMap((name) => this.actions.get(name) ?? [])
+      .flatMap((one) => this.actions.get(one) ?? [])
       .map((action) => ({
         action,
         count: effects.filter((one) => one.includes(action.name)).length,
-        step: once(() => this.stepOf(action, seen, fields)),
+        step: once(() =>
+          new ProposedStep(this.heap, this.actions, action, seen).with(name, fields),
+        ),
       }));
     const [best] = candidates.sort(
       (a, b) => b.count - a.count || a.step().misfits - b.step().misfits,
@@ -173,96 +152,10 @@ export class Proposals {
       doubts: [...(others.size > 0 ? [also] : []), ...doubts],
     };
   }
-
-  /** Gives each parameter the field that fits it best. */
-  private stepOf(
-    action: Action,
-    seen: readonly Seen[],
-    fields: readonly Source[],
-  ): Pick<Branch, 'used' | 'doubts'> & { readonly text: string; readonly misfits: number } {
-    const choices = this.actions.choicesOf(action);
-    const parameters = [...new Set([...action.parameters, ...choices])];
-    const sources = seen.some(({ node }) => node !== undefined) ? [NODE, ...fields] : fields;
-    const score = this.scorer(action, choices, seen);
-    const pairs = parameters
-      .flatMap((parameter) =>
-        sources.map((source) => ({ parameter, source, score: score(parameter, source) })),
-      )
-      // A field of another form, such as an index for a name, is still the likeliest argument.
-      .filter(
-        ({ parameter, source, score }) =>
-          score > 0 || (source !== NODE && action.parameters.includes(parameter)),
-      )
-      .sort((a, b) => b.score - a.score);
-
-    const chosen: typeof pairs = [];
-    for (const pair of pairs)
-      if (chosen.every((one) => one.parameter !== pair.parameter && one.source !== pair.source))
-        chosen.push(pair);
-    chosen.sort((a, b) => parameters.indexOf(a.parameter) - parameters.indexOf(b.parameter));
-
-    const given = chosen.map(({ parameter, source }) => `${keyText(parameter)}: ${source.code}`);
-    const unfit = chosen.filter((one) => one.score === 0);
-    return {
-      text: `{ ${[`type: ${quoted(action.name)}`, ...given].join(', ')} }`,
-      used: chosen.map(({ source }) => source),
-      doubts: unfit.map(
-        ({ parameter, source }) =>
-          `${source.code} has other values than ${parameter}; convert it, or ignore the field if the code chooses ${parameter}`,
-      ),
-      misfits: action.parameters.length + fields.length - 2 * (chosen.length - unfit.length),
-    };
-  }
-
-  /** The score is 0 if a source has neither the name of a parameter nor any of its values. */
-  private scorer(
-    action: Action,
-    choices: readonly string[],
-    seen: readonly Seen[],
-  ): (parameter: string, source: Source) => number {
-    const taken = seen.flatMap((one) =>
-      one.effects.map((steps) => ({
-        one,
-        found: steps.flatMap(([from, step]) =>
-          this.actions.argumentsIn(action, choices, from, step),
-        ),
-      })),
-    );
-    const constants = action.places.flatMap(({ parameters }) => parameters);
-
-    return (parameter, source) => {
-      const has = (one: Seen, value: number | undefined): boolean =>
-        value !== undefined &&
-        fits(
-          this.heap,
-          attempt(() => toJson(source.valueIn(one), parameter)),
-          value,
-        );
-      const agreeing = taken.filter(({ one, found }) =>
-        found.some((values) => has(one, values.get(parameter))),
-      );
-      const possible = new Set([
-        ...constants.flatMap(({ name, value }) => (fieldName(name) === parameter ? value : [])),
-        ...taken.flatMap(({ found }) => found.map((values) => values.get(parameter))),
-      ]);
-
-      const own = source.field?.path.at(-1)?.toLowerCase();
-      if (own === parameter.toLowerCase()) return 8;
-      if (!seen.some((one) => [...possible].some((value) => has(one, value)))) return 0;
-      const isAbbreviated = own?.startsWith(parameter.toLowerCase()) === true;
-      return 1 + 2 * Number(isAbbreviated) + agreeing.length / Math.max(1, taken.length);
-    };
-  }
-}
-
-/** `order/approve`, `ORDER_APPROVE` and `OrderApprove` have the same words. */
-function wordsOf(name: string): readonly string[] {
-  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? []).map((word) => word.toLowerCase());
 }
 
 function sourcesIn(seen: readonly Seen[]): readonly Source[] {
-  const codeOf = ({ path }: Field): string =>
-    `e${path.map((name) => (isIdentifier(name) ? `.${name}` : `[${keyText(name)}]`)).join('')}`;
+  const codeOf = ({ path }: Field): string => `e${path.map(accessText).join('')}`;
   const fields = seen.flatMap((one) => one.fields);
   return uniqueBy(fields, codeOf).map((field) => {
     const code = codeOf(field);
@@ -313,12 +206,4 @@ function entryLines(kind: string, branches: readonly Branch[]): readonly string[
     ...branches.map((one) => `  ${one.conditions.join(' && ')} ? ${one.steps} :${comment(one)}`),
     '  undefined,',
   ];
-}
-
-function isIdentifier(name: string): boolean {
-  return /^[A-Za-z_$][\w$]*$/.test(name);
-}
-
-function keyText(name: string): string {
-  return isIdentifier(name) || /^(0|[1-9]\d*)$/.test(name) ? name : quoted(name);
 }

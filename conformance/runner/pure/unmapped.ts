@@ -13,7 +13,8 @@ import type { SpecEdge } from '../compare/spec-graph.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { fieldsOf, kindOf, nameOfField, UNTAGGED, without } from './events.ts';
 import type { Meaning } from './meanings.ts';
-import type { Proposals, Sample } from './proposals.ts';
+import type { Proposals } from './proposals.ts';
+import type { Sample } from './proposed-step.ts';
 import { type Facts, type Owner, valueText } from './system.ts';
 
 /** These limits only shorten the evidence for a proposal. */

@@ -63,6 +63,10 @@ test.for<[string, Make]>([
   ],
   ["e[0] === false ? [{ type: 'Release', c: e[1] }] :", (isLock, c) => [isLock, c]],
   [`"it's */ \\n\\\\": (e) =>`, (isLock, id) => ({ type: isLock ? "it's */ \n\\" : '`x`', id })],
+  [
+    "'unlock c2': () => [{ type: 'Release', c: 'c2' }],",
+    (isLock, c) => `${isLock ? 'lock' : 'unlock'} ${c}`,
+  ],
 ])('%s', async ([line, make]) => {
   const { lines, label } = await followed(reducer(make));
   expect(lines).toContain(line);
@@ -76,6 +80,27 @@ test('a field that chooses the action gets a line for each value', async () => {
   const { lines, label } = await followed({ ...ship(), steps: undefined });
   expect(lines).toContain("e.yes === false ? [{ type: 'Decline', s: e.site }] :");
   expect(label).toBe('REFINES');
+});
+
+test('a parameter that the kind of event fixes gets its value', async () => {
+  folder.write(
+    module(
+      'Verdict',
+      `VARIABLE said
+Init == said = "nothing"
+Say(v) == said = "nothing" /\\ said' = v
+Next == \\E v \\in {"yes", "no"} : Say(v)`,
+    ),
+  );
+  const { lines, label } = await followed({
+    spec: 'Verdict.tla',
+    init: () => ({ said: 'nothing' }),
+    events: ['approve', 'reject'],
+    step: (s: { said: string }, event: string) =>
+      s.said === 'nothing' ? { said: event === 'approve' ? 'yes' : 'no' } : s,
+  });
+  expect(lines).toContain("reject: () => [{ type: 'Say', v: 'no' }],");
+  expect(label).toBe('IDENTICAL');
 });
 
 test('a name counts for more than the effect, so swapped events fail', async () => {
