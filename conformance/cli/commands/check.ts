@@ -241,7 +241,7 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option(
       '--fail-on-vacuity',
-      `exit with ${EXIT.incomplete} even if only a part of a property is never tested, such as one conjunct`,
+      `exit with ${EXIT.incomplete} for every vacuity warning, such as a conjunct that the constants switch off`,
     )
     .addOption(acceptOption())
     .addOption(auditOption())

@@ -86,7 +86,7 @@ export function vacuityLine({ property, untested, message, loc }: Warning): stri
   return `${loc === undefined ? '' : `${formatLoc(loc)}: `}${untested?.name ?? property}: ${message}`;
 }
 
-/** A gap for each property of which no part was tested, and for each untested conjunct of others. */
+/** A gap for each untested property, and for each untested conjunct of the others. */
 export function vacuityGaps(answer: Answer, subject: Subject): readonly ModelGap[] {
   const { config, accepted } = subject;
   const causes = vacuityOf(answer, subject).flatMap(({ untested, parts }) =>
