@@ -125,6 +125,8 @@ export interface Gap {
   readonly isAccepted: boolean;
   /** Replaces `INCOMPLETE` if this is the first open gap. */
   readonly label?: 'UNREACHED';
+  /** For `vacuous` in a comparison: another model closes the gap if it tests all these parts. */
+  readonly parts?: readonly string[];
 }
 
 /** A gap whose acceptance has not been looked up yet. */
