@@ -13,6 +13,7 @@ export function siblingSearch(
     flags: { deadlock, library, skipJava },
     done,
     interrupted: () => io.interrupted(),
+    onNotice: (text) => io.err(`${text}\n`),
     overflowed: () => io.overflowed?.(),
     ...(io.inParts === undefined ? {} : { inParts: io.inParts }),
   };

@@ -27,7 +27,7 @@ import {
   verdictOf,
   wrongVerdict,
 } from '../../runner/index-node.ts';
-import { attempt, DEPTH, groupBy } from '../../support/index.ts';
+import { attempt, counted, DEPTH, groupBy } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
 import type { CheckFlags, CheckTask } from './question.ts';
 import { checkTask } from './task.ts';
@@ -45,6 +45,9 @@ const ROUNDS = [
 /** Bounds a search whose states take long to compute, or whose first state is never found. */
 const LOOP_ROUNDS_PER_STATE = 2000;
 
+/** After this many searches, the user is told why the command still runs. */
+const SILENT_SEARCHES = 10;
+
 /** A model of the run. */
 export interface Checked {
   readonly config: string;
@@ -53,7 +56,8 @@ export interface Checked {
   readonly evidence?: Evidence | undefined;
 }
 
-export interface SiblingSearch extends Pick<Question, 'interrupted' | 'inParts' | 'overflowed'> {
+export interface SiblingSearch
+  extends Pick<Question, 'interrupted' | 'inParts' | 'overflowed' | 'onNotice'> {
   readonly cwd: string;
   readonly flags: Pick<CheckFlags, 'deadlock' | 'library' | 'skipJava'>;
   /** The configurations that the run has checked as they are written. */
@@ -135,6 +139,15 @@ async function searchFolder(
   const mayHelp = (sibling: Sibling): boolean =>
     lacks.some((lack) => mayClose(sibling, lack, distance));
 
+  let searches = 0;
+  const searchIn = ({ model }: Sibling, states: number): Promise<Searched> => {
+    if (searches++ === SILENT_SEARCHES)
+      search.onNotice?.(
+        `Searching the other models in ${folder} for ${counted(lacks.length, 'open gap')}.`,
+      );
+    return searchStart(model, states, search);
+  };
+
   let waiting = likeliestFirst(siblingsIn(folder, all[0].spec, search), all);
   for (const { states, models } of ROUNDS) {
     const unfinished: Sibling[] = [];
@@ -142,9 +155,7 @@ async function searchFolder(
     for (const sibling of waiting) {
       if (!mayHelp(sibling)) continue;
       const isDue = searched++ < models && search.interrupted?.() !== true;
-      const found: Searched = isDue
-        ? await searchStart(sibling.model, states, search)
-        : { isOver: false };
+      const found: Searched = isDue ? await searchIn(sibling, states) : { isOver: false };
       if (!found.isOver) unfinished.push(sibling);
       if (found.evidence === undefined) continue;
 
