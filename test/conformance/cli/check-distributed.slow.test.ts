@@ -297,7 +297,7 @@ Next == \\E i \\in 1..3, d \\in 1..2 : x[i] < 9 /\\ x' = [x EXCEPT ![i] = @ + d]
 Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
 
   it.for([
-    ['ok', 'CONSTRAINT Small CHECK_DEADLOCK FALSE'],
+    ['ok', 'CONSTRAINT Small CHECK_DEADLOCK FALSE \\* accept unchecked: properties'],
     ['safety', 'INVARIANT Low'],
     ['deadlock', ''],
     ['error', 'INVARIANT Defined'],

@@ -106,7 +106,8 @@ describe('a verdict of TLC', () => {
           : name === 'coverage'
             ? ['--coverage']
             : [];
-      const ran = await check(name, ...flags);
+      // Some of the recorded models have no property.
+      const ran = await check(name, ...flags, '--accept', 'unchecked=properties');
       expect(ran.out.trimEnd()).toMatch(out);
       expect(ran.code).toBe(code);
     },

@@ -62,7 +62,8 @@ function sharded(command: string): string {
 
 const ROWS: readonly Row[] = [
   ['check Count', 'none', 'OK', 'exhaustive', 0],
-  ['check Count', 'no property', 'TESTED', 'tested', 0],
+  ['check Count', 'no property', 'INCOMPLETE', 'incomplete', 21],
+  ['check Count --accept unchecked=properties', 'no property', 'TESTED', 'tested', 0],
   ['check Count', 'random choice', 'TESTED', 'tested', 0],
   ['check Count', 'violation', 'VIOLATED', 'failed', 12],
   ['check Count', 'deadlock', 'VIOLATED', 'failed', 11],
@@ -74,7 +75,7 @@ const ROWS: readonly Row[] = [
   ['check . --parse-only', 'none', 'OK', 'tested', 0],
   ['check . --parse-only', 'syntax error', 'ERROR', 'incomplete', 150],
   ['check .', 'none', 'OK', 'exhaustive', 0],
-  ['check .', 'no property', 'TESTED', 'tested', 0],
+  ['check .', 'no property', 'INCOMPLETE', 'incomplete', 21],
   ['check .', 'expected violation', 'TESTED', 'tested', 0],
   ['check .', 'random choice', 'TESTED', 'tested', 0],
   ['check .', 'slow model', 'TESTED', 'tested', 0],

@@ -87,14 +87,14 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run(FOLDER, `INVARIANT Tiny ${SMALL}`),
     advice: '\\* expect: violates Tiny',
     after: run(FOLDER, `\\* expect: violates Tiny\nINVARIANT Tiny ${SMALL}`),
-    loses: 'past an expected violation: Small in M.cfg',
+    finds: 'Small, because the search of M.cfg stops at its expected violation',
   },
   {
     name: 'expect: skip',
     before: run(FOLDER, `\\* expect: nothing\n${SMALL}`),
     advice: 'or skip and a reason',
     after: run(FOLDER, `\\* expect: skip, because it fails\n${SMALL}`, {
-      'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}`,
+      'M_other.cfg': `INIT Init NEXT Next INVARIANT Natural ${MAY_STOP}`,
     }),
     loses: '1 skipped (add --include all): M.cfg',
   },
@@ -103,7 +103,7 @@ export const OF_COMMANDS: readonly Remedy[] = [
     before: run(FOLDER, `\\* expect: nothing\n${SMALL}`),
     advice: 'followed by (slow)',
     after: run(FOLDER, `\\* expect: holds (slow)\n${SMALL}`, {
-      'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}`,
+      'M_other.cfg': `INIT Init NEXT Next INVARIANT Natural ${MAY_STOP}`,
     }),
     loses: '1 slow (add --include slow): M.cfg',
   },
@@ -159,13 +159,13 @@ export const OF_COMMANDS: readonly Remedy[] = [
     after: run('check N.tla --init Init --next Next --no-deadlock', '', {
       'N.tla': '---- MODULE N ----\nEXTENDS M\n====',
     }),
-    loses: 'No property was checked',
+    finds: 'Not checked: any property',
   },
   {
     name: '--skip-java',
     before: run('check M.tla', MAY_STOP, { 'M.class': '' }),
     advice: '--skip-java',
-    after: run('check M.tla --skip-java', MAY_STOP, { 'M.class': '' }),
+    after: run('check M.tla --skip-java', `INVARIANT Natural ${MAY_STOP}`, { 'M.class': '' }),
     loses: 'M.class is beside its module but does not run',
   },
   {
