@@ -120,8 +120,12 @@ interface Open {
 interface Remedy {
   readonly where: string;
   readonly lines: readonly string[];
-  /** True if the lines close the gaps, and follow from what the code has done. */
-  readonly isGuess: boolean;
+  readonly condition: string;
+}
+
+/** Completes "if", before the lines for a gap. Proposed entries follow from what the code did. */
+export function conditionFor(kind: string): string {
+  return kind === 'unnamed' ? 'these guesses are what the events should do' : 'that is intended';
 }
 
 /** The lines that accept some gaps, for each place. */
@@ -130,7 +134,7 @@ export function acceptingLines(gaps: readonly Open[]): readonly Remedy[] {
   return [...places.values()].map((own) => ({
     where: own[0].acceptance.where,
     lines: linesAt(own[0].acceptance, own),
-    isGuess: own[0].of === 'unnamed',
+    condition: conditionFor(own[0].of),
   }));
 }
 

@@ -5,6 +5,7 @@
 
 import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
+import { conditionFor } from '../notes/gaps.ts';
 import { type Fact, fact } from '../notes/notes.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';
@@ -164,7 +165,7 @@ export function gapFindings(suite: string, verdict: Verdict): readonly Finding[]
       problemFinding({ suite, name: `${kind} ${name}`, seconds: 0 }, 'error', {
         rule: 'gap',
         message: text,
-        details: `If that is intended, add this to ${where}:\n${line}\n`,
+        details: `If ${conditionFor(kind)}, add this to ${where}:\n${line}\n`,
       }),
     );
 }

@@ -111,8 +111,8 @@ function gapFacts({ gaps, outcome }: Verdict): readonly Fact[] {
   // A failure ends a search early, so its gaps would only distract.
   if (outcome === 'failed') return [];
   const open = gaps.filter(({ isAccepted }) => !isAccepted);
-  const remedies = acceptingLines(open).flatMap(({ where, lines, isGuess }) => [
-    `${isGuess ? 'if these guesses are what the events should do' : 'if that is intended'}, add this to ${where}:`,
+  const remedies = acceptingLines(open).flatMap(({ where, lines, condition }) => [
+    `if ${condition}, add this to ${where}:`,
     ...lines.map((line) => `  ${line}`),
   ]);
   return [
