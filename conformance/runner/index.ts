@@ -32,7 +32,6 @@ export {
   limitOfGap,
   limitsOf,
 } from './check/limits.ts';
-export { isClosed } from './check/untested-gaps.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,
@@ -117,7 +116,8 @@ export {
   GAP_KINDS,
   type GapKind,
 } from './notes/gaps.ts';
-export type { Unchecked } from './notes/notes.ts';
+export type { Unchecked   isClosed,
+} from './notes/notes.ts';
 export {
   bound,
   commandFact,

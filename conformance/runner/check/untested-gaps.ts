@@ -7,11 +7,6 @@ import { vacuityGap } from '../project/check-gaps.ts';
 import { acceptedIn } from '../project/expectation.ts';
 import { typedPath } from '../project/folder.ts';
 
-/** Whether the models of a run, taken together, test all that a gap names. */
-export function isClosed({ parts }: Gap, testedParts: ReadonlySet<string>): boolean {
-  return parts?.every((id) => testedParts.has(id)) === true;
-}
-
 /** The comment that accepts an untested property in `check` accepts it here too. */
 export function untestedGaps(
   summary: SearchedProperties | undefined,

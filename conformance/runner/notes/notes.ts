@@ -140,6 +140,11 @@ export function gap(of: GapKind, name: string, text: string, acceptance: Accepta
   return { kind: 'gap', of, name, text, acceptance, isAccepted: isAccepted(acceptance, of, name) };
 }
 
+/** Whether the models of a run, taken together, test all that a gap names. */
+export function isClosed({ parts }: Gap, testedParts: ReadonlySet<string>): boolean {
+  return parts?.every((id) => testedParts.has(id)) === true;
+}
+
 /** The gap of a run that ended early. It cannot be accepted, because the rest has no name. */
 export interface Unfinished {
   readonly kind: 'unfinished';
