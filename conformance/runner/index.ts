@@ -116,8 +116,7 @@ export {
   GAP_KINDS,
   type GapKind,
 } from './notes/gaps.ts';
-export type { Unchecked   isClosed,
-} from './notes/notes.ts';
+export type { Unchecked } from './notes/notes.ts';
 export {
   bound,
   commandFact,
@@ -126,6 +125,7 @@ export {
   finding,
   type Gap,
   gap,
+  isClosed,
   type Note,
   unfinished,
 } from './notes/notes.ts';
