@@ -1,19 +1,26 @@
 /** Judges the rows of a run together, because one model may test what another leaves out. */
 import { coverersOf, type Evidence, type ModelGap, settled } from '../../runner/index.ts';
+import { groupBy } from '../../support/index.ts';
 import { NO_VIOLATION, type Row } from './folder-job.ts';
 
 /**
- * Keeps only the gaps that a run can judge. A model that has failed has none, and might have taken
- * the actions that the other models of its module leave out.
+ * Keeps only the gaps that a run can judge. A model that has failed has none, and might have closed
+ * gaps of the other models of its module. The run fails anyway.
  * @param isShare whether other machines check the other models, so that `merge` has to decide
  */
 export function withDecidableGaps(rows: readonly Row[], isShare: boolean): readonly Row[] {
-  const failed = new Set(rows.flatMap(({ spec, problem }) => (problem === undefined ? [] : spec)));
+  const failed = groupBy(
+    rows.filter(({ problem }) => problem !== undefined),
+    ({ spec }) => spec,
+  );
   return rows.map((row) => {
-    const isDecidable = ({ of, closing, isAccepted }: ModelGap): boolean =>
-      row.problem === undefined &&
-      !(isShare && closing !== undefined && !isAccepted) &&
-      !(of === 'untaken' && failed.has(row.spec));
+    const isDecidable = ({ of, closing, isAccepted }: ModelGap): boolean => {
+      if (row.problem !== undefined) return false;
+      if (closing === undefined || isAccepted) return true;
+      // Only a model that holds can test a property for another one.
+      const mightClose = ({ status }: Row): boolean => of !== 'vacuous' || status === 'incomplete';
+      return !isShare && failed.get(row.spec)?.some(mightClose) !== true;
+    };
     return { ...row, gaps: row.gaps?.filter(isDecidable) };
   });
 }

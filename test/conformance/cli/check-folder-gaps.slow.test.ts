@@ -155,6 +155,13 @@ describe('a property beside an expected violation', () => {
     const ran = await check('.');
     expect([ran.code, ran.out.includes('accept unchecked: Small')]).toEqual([code, code === 21]);
   });
+
+  it('is no gap yet while the model that lists it is unfinished', async () => {
+    const large = tank(900, 'INVARIANT Quiet');
+    folder.write({ ...spec('Tank', TANK, BUG.replace('Small', 'Quiet')), 'Tank_other.cfg': large });
+    const { code, out } = await check('.', '--max-states', '50', '--json');
+    expect([code, JSON.parse(out).gaps]).toEqual([21, undefined]);
+  });
 });
 
 it.each([
