@@ -233,7 +233,9 @@ export class LiveModel implements Running<number, Edge> {
   /** The actions and parameters that were allowed to match anything. */
   private readonly wildcards: Set<string> = new Set();
   readonly merger: Merger;
-  /** Set once the keys have turned out not to end. It has a field in which they differ, if known. */
+  /**
+   * Set once the keys have turned out not to end. It has a field in which they differ, if known.
+   */
   endless: { readonly field: string | undefined } | undefined;
   /** Set once long runs have followed the search of this model. */
   longRuns: { readonly size: LongRuns; readonly hasNewStep: boolean } | undefined;
