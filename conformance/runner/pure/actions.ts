@@ -30,6 +30,7 @@ export interface Place extends ActionLabel {
   readonly kind: 'own' | 'outer' | 'inner';
   /** The fields for the action's parameters. An inner place knows none of their values. */
   readonly fields: readonly string[];
+  readonly assigns: boolean;
 }
 
 export interface Action {
@@ -38,6 +39,8 @@ export interface Action {
   readonly parameters: readonly string[];
   readonly isLabel: boolean;
   readonly isInner: boolean;
+  /** False if it says only UNCHANGED about every variable, as a read does. */
+  readonly assigns: boolean;
 }
 
 /** The value of each parameter and choice in one step. */
@@ -47,6 +50,7 @@ export class Actions {
   private readonly labels: Labels;
   private readonly witnesses: () => Witnesses;
   private readonly byName: ReadonlyMap<string, Action>;
+  private readonly primes: WeakMap<Expr, boolean> = new WeakMap();
   private readonly choices: Map<string, readonly string[]> = new Map();
 
   constructor(labels: Labels, witnesses: () => Witnesses) {
@@ -69,12 +73,14 @@ export class Actions {
     const inner = disjunctsOf(instance.x, analysis, this.isUnnamed(label)).filter((op) =>
       named.every(({ name }) => name !== op.name),
     );
+    const assigns = analysis.deep(instance.x, this.primes, (x) => x.k === 'prim' && x.op === "'");
     return [
       ...named.map(
         ({ name, parameters }): Place => ({
           name,
           parameters,
           label,
+          assigns,
           kind: name === own.name ? 'own' : 'outer',
           fields: parameters.map((one) => fieldName(one.name)),
         }),
@@ -84,6 +90,7 @@ export class Actions {
           name,
           parameters: [],
           label,
+          assigns,
           kind: 'inner',
           fields: params.map((one) => fieldName(one.name)),
         }),
@@ -168,6 +175,7 @@ function actionOf(name: string, places: readonly Place[]): Action {
     places: uniqueBy(places, ({ label }) => label),
     parameters: [...new Set(places.flatMap(({ fields }) => fields))],
     isLabel: places.every(({ kind }) => kind === 'own'),
+    assigns: places.some(({ assigns }) => assigns),
     isInner: places.some(({ kind }) => kind === 'inner'),
   };
 }

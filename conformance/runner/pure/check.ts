@@ -70,7 +70,7 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     taken: readonly Taken[],
     offers: Offers | undefined,
   ): void {
-    const { meanings, graph } = this.sides;
+    const { meanings, graph, system } = this.sides;
     const enabled = graph.stepsFrom(from);
     const isAgreed = this.mismatches.length === 0;
     const now = ++this.comparisons;
@@ -85,10 +85,23 @@ export class InferringCheck extends PairCheck<unknown, Input> {
       if (facts.cause !== 'event') continue;
       const meaning = meanings.of(facts, from.state);
       offers?.note(facts, meaning, false);
+      if (system.alwaysIgnores(facts.kind)) this.noteIdle(facts, meaning, enabled);
       if (isAgreed && meaning.patterns[0]?.labels.some(isTaken))
         this.checkIgnored(input, this.stepOfAnother(from, facts, meaning, taken));
     }
     offers?.endState(enabled);
+  }
+
+  /** A step that only sends a message again changes nothing, so no omission shows it. */
+  private noteIdle(
+    { kind }: Facts,
+    { patterns: [pattern] }: Meaning,
+    enabled: readonly SpecEdge[],
+  ): void {
+    const isPlain =
+      pattern?.action?.assigns && !pattern.action.isInner && pattern.choices.length === 0;
+    const step = isPlain ? enabled.find(({ label }) => pattern.labels.includes(label)) : undefined;
+    if (step !== undefined) this.sides.experience.idle.set(kind, this.sides.nameOf(step.label));
   }
 
   private checkIgnored(ignored: Input, step: SpecEdge | undefined): void {
@@ -200,7 +213,7 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     { steps, covers }: Explanation,
   ): void {
     const { unmapped, graph } = this.sides;
-    if (steps.length === 0 || !unmapped.has(action[FACTS])) return;
+    if (!unmapped.has(action[FACTS])) return;
 
     const possible =
       steps.length === 1

@@ -78,6 +78,8 @@ export class Cluster implements System {
   private readonly deliveries: WeakMap<Envelope, readonly Input[]> = new WeakMap();
   private readonly messages: Recent<readonly unknown[]> = new Recent();
   private readonly arrivals: Recent<readonly Input[]> = new Recent();
+  /** The kinds of events for which a node has changed its state, or has sent a message. */
+  private readonly handled: Set<string> = new Set();
   private readonly canonical: Canonical = new Canonical();
 
   /** @throws BindingError */
@@ -236,6 +238,8 @@ export class Cluster implements System {
       call: (state) => ({ state: restart(state, id) }),
       effects: new Recent(),
     };
+    // A node that keeps all its state on disk rightly shows no effect.
+    this.handled.add(facts.kind);
     return typedAs({ type: RESTART, node, [FACTS]: facts });
   }
 
@@ -280,6 +284,7 @@ export class Cluster implements System {
     // A reducer may return a copy of its state for an event that it ignores.
     const after = state === before ? state : this.canonical.of(state);
     const isSame = after === before || after === this.canonical.of(before);
+    if (!isSame || sent.length > 0) this.handled.add(facts.kind);
     return isSame && sent.length === 0 && !this.isStrict
       ? null
       : { state: isSame ? before : after, sent };
@@ -344,6 +349,10 @@ export class Cluster implements System {
       // The delivery itself reports the error.
       return false;
     }
+  }
+
+  alwaysIgnores(kind: string): boolean {
+    return this.network.kind === 'history' && !this.handled.has(kind);
   }
 
   repeat({ nodes }: ClusterState, input: Input, wrap: (x: unknown) => unknown): void {

@@ -14,7 +14,7 @@ import type { Inferring, Taken } from './inferring.ts';
 import { lastRead } from './last-read.ts';
 import { INFERRED } from './meanings.ts';
 import { NAMING_ADVICE } from './patterns.ts';
-import { FACTS, type Input } from './system.ts';
+import { FACTS, type Input, valueText } from './system.ts';
 
 /** @returns undefined if the report is the same as for any other binding */
 export function describeMismatch(
@@ -48,10 +48,15 @@ function described(
   const successor = typedAs<Taken>(m.successor);
   const { action, explanation } = successor;
   const found = unexplained(sides, from, successor);
+  const unasked = explanation && unaskedIn(sides, explanation);
   return {
     ...found,
+    ...(unasked && {
+      message: `the code also takes ${sides.labelText(unasked.label)} when ${whenText(sides, action, 'it')}`,
+    }),
     notes: [
       ...(found.notes ?? []),
+      ...meaningOf(successor),
       ...(explanation
         ? notesOn(sides, successor, explanation)
         : otherSteps(sides, from, successor)),
@@ -119,28 +124,38 @@ function unexplained(sides: Inferring, from: Pair<unknown>, successor: Taken): O
   return { message, step: { label: event, action }, spec, source };
 }
 
-function whenText(sides: Inferring, input: Input): string {
+function whenText(sides: Inferring, input: Input, code: string = 'the code'): string {
   const text = sides.actionText(input);
-  return input[FACTS].node === undefined ? `the code handles ${text}` : text;
+  return input[FACTS].node === undefined ? `${code} handles ${text}` : text;
+}
+
+/** The first further step that has an event of its own. */
+function unaskedIn(sides: Inferring, { further }: Explanation): SpecEdge | undefined {
+  const { experience, departures, relation } = sides;
+  const isUnasked = (name: string): boolean =>
+    experience.asked.has(name) && !departures.isAccepted('unasked', name);
+  return relation === 'identical'
+    ? undefined
+    : further.find(({ label }) => isUnasked(sides.nameOf(label)));
 }
 
 /** Several steps may explain a bug by accident, so they are only a note. */
-function notesOn(
-  sides: Inferring,
-  { claim }: Taken,
-  { steps, further }: Explanation,
-): readonly string[] {
+function notesOn(sides: Inferring, { claim }: Taken, explanation: Explanation): readonly string[] {
+  const { length } = explanation.steps;
   if (sides.relation === 'identical')
-    return [`this takes ${steps.length} steps, but the relation \`identical\` demands exactly one`];
+    return [`this takes ${length} steps, but the relation \`identical\` demands exactly one`];
 
-  const { experience, departures } = sides;
-  const name = further
-    .map(({ label }) => sides.nameOf(label))
-    .find((one) => experience.asked.has(one) && !departures.isAccepted('unasked', one));
+  const name = sides.nameOf(unaskedIn(sides, explanation)?.label ?? STUTTER);
   return [
     `this has the effect of ${claim.text}, but ${name} has an event of its own`,
-    departures.advice('unasked', name ?? ''),
+    sides.departures.advice('unasked', name),
   ];
+}
+
+/** The label of a step does not show an inner action, nor an argument of the wrong form. */
+function meaningOf({ meaning: { call, patterns } }: Taken): readonly string[] {
+  const isHidden = patterns[0]?.action?.isInner === true;
+  return isHidden ? [`the binding says that this event means ${valueText(call)}`] : [];
 }
 
 /** Says what an own event has done in place of its step, because its entry may be too narrow. */
@@ -178,11 +193,9 @@ function ignored(
   const step = sides.labelText(label);
   const name = sides.meanings.of(input[FACTS], from.state).patterns[0]?.name;
   const meant = name === sides.nameOf(label) ? step : name;
-  const event = sides.actionText(input);
-  const when = input[FACTS].node === undefined ? `it handles ${event}` : event;
   return {
     kind: 'spec-only',
-    message: `the code does nothing when ${when}, although that means ${meant}, which is enabled`,
+    message: `the code does nothing when ${whenText(sides, input, 'it')}, although that means ${meant}, which is enabled`,
     step: { label: step, action: sides.action(label) },
     spec: [values],
     code: [],

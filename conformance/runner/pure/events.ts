@@ -26,16 +26,15 @@ export function argumentsOf(event: unknown): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(event).filter(([name]) => name !== tag));
 }
 
-/** A value that an event carries. The path is empty if the event is only a number or a boolean. */
+/** Where an event carries a value. The path is empty if the event is only a number or a boolean. */
 export interface Field {
   readonly path: readonly string[];
-  readonly value: unknown;
 }
 
 /** Each argument of `{ type, payload: { guest, seat } }` is a field of its own. */
 export function fieldsOf(event: unknown): readonly Field[] {
   if (typeof event === 'string') return [];
-  if (!isObject(event)) return [{ path: [], value: event }];
+  if (!isObject(event)) return [{ path: [] }];
   return Object.entries(argumentsOf(event)).flatMap(([name, value]) => leaves([name], value));
 }
 
@@ -45,7 +44,7 @@ const MAX_DEPTH = 4;
 function leaves(path: readonly string[], value: unknown): readonly Field[] {
   // Inside a record, the specification cannot tell null from a removed field.
   if (value === undefined || (value === null && path.length > 1)) return [];
-  if (!isPlain(value) || path.length === MAX_DEPTH) return [{ path, value }];
+  if (!isPlain(value) || path.length === MAX_DEPTH) return [{ path }];
   return Object.entries(value).flatMap(([name, part]) => leaves([...path, name], part));
 }
 
@@ -56,6 +55,10 @@ function isPlain(x: unknown): x is Readonly<Record<string, unknown>> {
 /** The name under which a binding accepts that a field is ignored, such as `Book.note`. */
 export function nameOfField(kind: string, { path }: Field): string {
   return [kind, ...path].join('.');
+}
+
+export function valueAt(event: unknown, path: readonly string[]): unknown {
+  return path.reduce((x, name) => (isObject(x) ? x[name] : undefined), event);
 }
 
 /** A copy of the event in which one field is undefined. */

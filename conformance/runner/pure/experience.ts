@@ -17,6 +17,8 @@ export class Experience {
   readonly takers: Map<string, Set<string>> = new Map();
   /** For each action that was enabled, whether any of its steps has changed a variable. */
   readonly changes: Map<string, boolean> = new Map();
+  /** For each kind of own event that was ignored although its step was enabled, that action. */
+  readonly idle: Map<string, string> = new Map();
   /** False once an event was silent, or has taken several steps. */
   isOneToOne = true;
   /** True once a delivery has taken a step that nothing has named. */

@@ -93,7 +93,7 @@ export type ReducerOptions<T extends Types, S, E, Omitted> = Common<Omitted> & {
   /** @param first an initial state of the specification, which matters only if it has several */
   init(constants: T['constants'], first: T['state']): S;
   /** What each event means, unless it has the name and the parameters of its action. */
-  readonly steps?: Steps<NoInfer<E>, [state: NoInfer<S>, constants: T['constants']]> | undefined;
+  readonly steps?: NoInfer<Steps<E, [state: S, constants: T['constants']]>> | undefined;
 } & Code<T, S, E> &
   Reading<T, NoInfer<S>, NoInfer<Omitted>>;
 
@@ -119,7 +119,7 @@ export interface NodeCode<Id, S, E, Sent, Received, First, Got = E, Own = E> {
    * What each own event means, unless it has the name and the parameters of its action. The steps
    * of a message without an entry are inferred.
    */
-  readonly steps?: Steps<NoInfer<E>, [id: Id, state: NoInfer<S>], Restart> | undefined;
+  readonly steps?: NoInfer<Steps<E, [id: Id, state: S], Restart>> | undefined;
 }
 
 export type AnyNodeCode = NodeCode<string | number, unknown, unknown, unknown, unknown, object>;

@@ -10,8 +10,8 @@
  */
 import type { Heap } from '../../checker/index.ts';
 import { groupBy, listOf, once, sumOf, uniqueBy } from '../../support/index.ts';
-import type { Actions } from './actions.ts';
-import { type Field, fieldsOf, nameOfField, UNTAGGED } from './events.ts';
+import type { Action, Actions } from './actions.ts';
+import { type Field, fieldsOf, nameOfField, UNTAGGED, valueAt } from './events.ts';
 import {
   accessText,
   keyText,
@@ -42,6 +42,8 @@ interface Branch {
 
 /** A field with more values than this is an argument, and tells no kinds of events apart. */
 const MAX_BRANCHES = 20;
+
+const MAX_TWINS = 3;
 
 export class Proposals {
   private readonly heap: Heap;
@@ -115,6 +117,17 @@ export class Proposals {
     return same.length > 0 ? same : [...inName, ...longer];
   }
 
+  /** The actions with the same parameters, for which the code may have swapped this one. */
+  private twinsOf({ name, parameters }: Action): readonly string[] {
+    const isTwin = (other: string): boolean => {
+      const action = this.actions.get(other);
+      return action?.isLabel === true && action.parameters.join() === parameters.join();
+    };
+    return this.actions.names
+      .filter((other) => other !== name && isTwin(other))
+      .slice(0, MAX_TWINS);
+  }
+
   private branchOf(
     seen: readonly Seen[],
     name: string,
@@ -137,30 +150,45 @@ export class Proposals {
       (a, b) => b.count - a.count || a.step().misfits - b.step().misfits,
     );
     if (best === undefined) {
-      const doubts = ['it has never changed a variable; name its action if it should'];
-      return { conditions: [], steps: '[]', used: deciders, left: [], doubts };
+      // Code that has lost the event's branch must not get an entry that demands just that.
+      const [steps, doubt] = seen.every(({ isIgnored }) => isIgnored)
+        ? ['undefined', 'the code always ignores it; write [] if it should, or name its step']
+        : ['[]', 'it has never changed a variable; name its step if it should'];
+      return { conditions: [], steps, used: deciders, left: [], doubts: [doubt] };
     }
 
-    const { text, used, doubts } = best.step();
+    const { text, used, left, doubts } = best.step();
     const others = new Set(effects.filter((one) => !one.includes(best.action.name)).flat());
     const also = `the code ${best.count > 0 ? 'also takes' : 'takes'} ${listOf([...others])}; if it should, choose the step by the state`;
+    const isByEffect = alike.length === 0 && seen.some(({ named }) => named === undefined);
+    const twins = this.twinsOf(best.action);
     return {
       conditions: [],
       steps: `[${text}]`,
       used: [...deciders, ...used],
-      left: fields.filter((source) => !used.includes(source)),
-      doubts: [...(others.size > 0 ? [also] : []), ...doubts],
+      left,
+      doubts: [
+        ...(others.size > 0 ? [also] : []),
+        ...(isByEffect && twins.length > 0
+          ? [`or ${twins.join(' or ')}? Only the code says which`]
+          : []),
+        ...doubts,
+      ],
     };
   }
 }
 
+/** The fields, and the objects that contain them, since an argument may be a whole message. */
 function sourcesIn(seen: readonly Seen[]): readonly Source[] {
-  const codeOf = ({ path }: Field): string => `e${path.map(accessText).join('')}`;
-  const fields = seen.flatMap((one) => one.fields);
-  return uniqueBy(fields, codeOf).map((field) => {
-    const code = codeOf(field);
-    return { field, code, valueIn: (one) => one.fields.find((f) => codeOf(f) === code)?.value };
-  });
+  const codeOf = (path: readonly string[]): string => `e${path.map(accessText).join('')}`;
+  const paths = seen.flatMap(({ fields }) =>
+    fields.flatMap(({ path }) => [path, ...path.slice(1).map((_, i) => path.slice(0, i + 1))]),
+  );
+  return uniqueBy(paths, codeOf).map((path) => ({
+    field: { path },
+    code: codeOf(path),
+    valueIn: ({ event }) => valueAt(event, path),
+  }));
 }
 
 /**

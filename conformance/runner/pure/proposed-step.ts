@@ -10,6 +10,7 @@ import { fieldName } from '../compare/witnesses.ts';
 import { quoted } from '../notes/gaps.ts';
 import type { Action, Actions, Arguments } from './actions.ts';
 import type { Field } from './events.ts';
+import { isObject } from './system.ts';
 
 /** One event of one node. */
 export interface Sample {
@@ -17,6 +18,8 @@ export interface Sample {
   readonly node: string | number | undefined;
   /** The action that its name or its entry gives it. */
   readonly named: string | undefined;
+  /** True for as long as the code has done nothing at all for it. */
+  isIgnored: boolean;
   /** For each time that it changed a variable, the steps that may stand for that. */
   readonly effects: (readonly (readonly [from: SpecState, step: SpecEdge])[])[];
 }
@@ -40,6 +43,8 @@ export const NODE: Source = { field: undefined, code: 'id', valueIn: ({ node }) 
 export interface WrittenStep {
   readonly text: string;
   readonly used: readonly Source[];
+  /** The fields that no argument contains. */
+  readonly left: readonly Source[];
   readonly doubts: readonly string[];
   /** The number of parameters and fields that have no partner. */
   readonly misfits: number;
@@ -92,9 +97,15 @@ export class ProposedStep {
     const unfit = pairings.filter(({ score }) => score === 0);
     const open = parameters.filter((parameter) => !values.has(parameter));
     const used = pairings.map(({ source }) => source);
+    const isWhole = (one: Source): boolean =>
+      fields.some((part) => part !== one && contains(one, part));
+    const left = fields.filter((one) => !isWhole(one) && !used.some((all) => contains(all, one)));
     return {
       text: `{ ${[`type: ${quoted(name)}`, ...given].join(', ')} }`,
-      used,
+      used: [
+        ...new Set([...used, ...fields.filter((one) => !isWhole(one) && !left.includes(one))]),
+      ],
+      left,
       doubts: [
         ...unfit.map(
           ({ parameter, source }) =>
@@ -102,7 +113,7 @@ export class ProposedStep {
         ),
         ...open.map((parameter) => `this lets the code choose ${parameter}`),
       ],
-      misfits: open.length + unfit.length + fields.filter((one) => !used.includes(one)).length,
+      misfits: open.length + unfit.length + left.length,
     };
   }
 
@@ -118,13 +129,21 @@ export class ProposedStep {
         ({ parameter, source, score }) =>
           score > 0 || (source !== NODE && this.action.parameters.includes(parameter)),
       )
-      .sort((a, b) => b.score - a.score);
+      .sort((a, b) => b.score - a.score || Number(this.hasForm(b)) - Number(this.hasForm(a)));
 
     const chosen: Pairing[] = [];
     for (const next of all)
-      if (chosen.every((one) => one.parameter !== next.parameter && one.source !== next.source))
+      if (
+        chosen.every((one) => one.parameter !== next.parameter && !overlap(one.source, next.source))
+      )
         chosen.push(next);
     return chosen;
+  }
+
+  /** True if the parameter and the source are both single values, or both not. */
+  private hasForm({ parameter, source }: Pairing): boolean {
+    const isScalar = this.valuesOf(parameter).every((id) => scalarOf(this.heap, id) !== undefined);
+    return isScalar !== this.seen.some((one) => isObject(source.valueIn(one)));
   }
 
   /** The score is 0 if a source has neither the name of a parameter nor any of its values. */
@@ -175,6 +194,16 @@ export class ProposedStep {
       ? undefined
       : literalText(scalarOf(this.heap, only));
   }
+}
+
+/** True if the second source is the first, or a part of it. */
+function contains({ field }: Source, other: Source): boolean {
+  if (field === undefined || other.field === undefined) return field === other.field;
+  return field.path.every((name, i) => other.field?.path[i] === name);
+}
+
+function overlap(a: Source, b: Source): boolean {
+  return contains(a, b) || contains(b, a);
 }
 
 /** `order/approve`, `ORDER_APPROVE` and `OrderApprove` have the same words. */

@@ -161,11 +161,20 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
   }
 
   override unchecked(): readonly Unchecked[] {
-    const { followers, asked, ambiguities } = this.experience;
+    const { followers, asked, ambiguities, idle } = this.experience;
     // A search may meet an action's own event only after the last step that it follows.
     for (const name of followers) if (asked.has(name)) this.departures.note('unasked', name);
     for (const { name, text } of ambiguities) this.departures.note('unasked', name, text);
-    return [...this.unmapped.gaps(), ...(this.offers?.gaps() ?? []), ...super.unchecked()];
+    const unsent = [...idle].flatMap(([kind, name]): Unchecked | [] => {
+      const text = `that the code takes ${name}, because it has always ignored the event ${kind}`;
+      return this.system.alwaysIgnores(kind) ? { of: 'declined', name, text } : [];
+    });
+    return [
+      ...this.unmapped.gaps(),
+      ...unsent,
+      ...(this.offers?.gaps() ?? []),
+      ...super.unchecked(),
+    ];
   }
 
   override inferred(): InferredSummary {

@@ -71,6 +71,11 @@ export interface System extends CodeModel<unknown, Input> {
    * @param isStepLeft whether the specification has a step that the nodes have not taken
    */
   networkInputs(state: unknown, isStepLeft: boolean): readonly Input[];
+  /**
+   * True if a node has done nothing so far for the events of this kind. Sending a message again
+   * counts, although a history shows no change.
+   */
+  alwaysIgnores(kind: string): boolean;
   /** Calls the user's reducer again, with the arguments that `wrap` returns. */
   repeat(state: unknown, input: Input, wrap: (x: unknown) => unknown): void;
 }

@@ -28,6 +28,8 @@ interface Kind {
   hasUnnamed: boolean;
   /** For each action that the events mean, whether each field is mapped. */
   readonly fields: Map<string, Map<string, boolean>>;
+  /** The fields that choose between actions. They are mapped for all of them. */
+  readonly deciders: Set<string>;
   readonly samples: Map<string, Sample>;
 }
 
@@ -52,6 +54,7 @@ export class Unmapped {
       owner,
       hasUnnamed: false,
       fields: new Map(),
+      deciders: new Set(),
       samples: new Map(),
     }));
   }
@@ -61,19 +64,16 @@ export class Unmapped {
     if (kind === undefined) return;
     kind.hasUnnamed ||= !meaning.isNamed;
 
-    const marksOf = ({ patterns }: Meaning): Map<string, boolean> =>
-      getOrCompute(kind.fields, patterns[0]?.name ?? '', () => new Map());
-    const marks = marksOf(meaning);
+    const [pattern] = meaning.patterns;
+    const marks = getOrCompute(kind.fields, pattern?.name ?? '', () => new Map());
     for (const field of meaning.isNamed ? fieldsOf(facts.event) : []) {
       const name = nameOfField(kind.name, field);
-      if (marks.get(name) === true) continue;
+      if (marks.get(name) === true || kind.deciders.has(name)) continue;
 
       const other = attempt(() => ask(without(facts.event, field.path)));
-      // A field that decides between two actions is mapped for both.
-      if (other !== meaning)
-        for (const one of [meaning, other ?? meaning]) marksOf(one).set(name, true);
+      if (other !== undefined && other.patterns[0]?.name !== pattern?.name) kind.deciders.add(name);
       // Silence is demanded whatever the fields are, and an unused action has no parameters.
-      else if (meaning.patterns[0]?.action !== undefined) marks.set(name, false);
+      else if (pattern?.action !== undefined) marks.set(name, other !== meaning);
     }
 
     if (!this.isOpen(kind)) return;
@@ -91,22 +91,30 @@ export class Unmapped {
     return kind.hasUnnamed || unmappedIn(kind).some((name) => !this.ignored.includes(name));
   }
 
-  /** @param steps the steps of the specification that may stand for what the event has done */
+  /** @param steps the steps of the specification that may stand for the event's effect */
   noteEffect(
     facts: Facts,
     meaning: Meaning,
     steps: readonly (readonly [from: SpecState, step: SpecEdge])[],
   ): void {
     const kind = this.kindFor(facts);
-    const effects = kind && this.sampleOf(kind, facts, meaning)?.effects;
-    if (effects !== undefined && effects.length < MAX_EFFECTS) effects.push(steps);
+    const sample = kind && this.sampleOf(kind, facts, meaning);
+    if (sample === undefined) return;
+    sample.isIgnored = false;
+    if (steps.length > 0 && sample.effects.length < MAX_EFFECTS) sample.effects.push(steps);
   }
 
   private sampleOf({ samples }: Kind, facts: Facts, meaning: Meaning): Sample | undefined {
     const key = `${facts.node} ${valueText(facts.event)}`;
     if (!samples.has(key) && samples.size < MAX_SAMPLES) {
       const { event, owner } = facts;
-      samples.set(key, { event, node: owner?.node, named: meaning.patterns[0]?.name, effects: [] });
+      samples.set(key, {
+        event,
+        node: owner?.node,
+        named: meaning.patterns[0]?.name,
+        effects: [],
+        isIgnored: true,
+      });
     }
     return samples.get(key);
   }
@@ -131,10 +139,10 @@ export class Unmapped {
   }
 }
 
-function unmappedIn({ fields }: Kind): readonly string[] {
+function unmappedIn({ fields, deciders }: Kind): readonly string[] {
   const names = new Set<string>();
   for (const marks of fields.values())
-    for (const [name, isMapped] of marks) if (!isMapped) names.add(name);
+    for (const [name, isMapped] of marks) if (!isMapped && !deciders.has(name)) names.add(name);
   return [...names];
 }
 

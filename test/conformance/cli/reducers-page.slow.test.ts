@@ -118,6 +118,21 @@ function reduce(s: Lock, { kind, id }: { kind: 'lock' | 'unlock'; id: string }):
   expect(await folder.run(['conform'])).toMatchObject({ code: 0 });
 });
 
+test('an entry in `steps` gets only the events of its kind', async () => {
+  const folder = await lock();
+  const options = `step: reduce,
+  events: (_, { Client }): Event[] => [{ type: 'tick' }, ...Client.map((id): Event => ({ type: 'in', payload: { id } }))],
+  steps: { tick: [], in: (e) => [{ type: 'Acquire', c: e.payload.id }] },`;
+  folder.write({
+    'binding.ts': `${folder.read('binding.ts').replace(/ {2}handlers:.*/, options)}
+type Event = { type: 'tick' } | { type: 'in'; payload: { id: string } };
+function reduce(s: Lock, e: Event): Lock {
+  return e.type === 'in' ? acquire(s, e.payload.id) : release(s, '');
+}`,
+  });
+  expect(compiled(folder.path).complaints).toEqual([]);
+});
+
 test('a replay of a skeleton names the function to write', async () => {
   const folder = await lock();
   await folder.run(['init', 'new', '--from', 'FairLock.tla']);

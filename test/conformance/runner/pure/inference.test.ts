@@ -116,7 +116,10 @@ describe('a function for each action', () => {
       const once = release(s, c);
       return once && (release(once, once.holder[0] ?? '') ?? once);
     };
-    const { details } = await check(folder, lock({ Release }));
+    const { claim, details } = await check(folder, lock({ Release }));
+    expect(claim).toMatch(
+      /^DIVERGENT The code also takes Release\(c2\) when it handles Release\(c1/,
+    );
     expect(details).toMatch(/effect of Release\(c1\); Release\(c2\), but Release has an event/);
     expect(details).toContain("accept: { unasked: ['Release'] },");
   });

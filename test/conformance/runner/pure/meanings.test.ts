@@ -249,6 +249,40 @@ Next == \E n \in Node : Ring(n)`,
   });
 });
 
+test('a retry timer that sends nothing is a gap, although a history shows no change', async () => {
+  folder.write(
+    module(
+      'Retry',
+      String.raw`VARIABLES sent, msgs
+Init == sent = FALSE /\ msgs = {}
+Send == ~sent /\ sent' = TRUE /\ msgs' = {[type |-> "data"]}
+Resend == sent /\ msgs' = msgs \cup {[type |-> "data"]} /\ UNCHANGED sent
+Read == UNCHANGED <<sent, msgs>>
+Restart == sent' = (msgs # {}) /\ UNCHANGED msgs
+Next == Send \/ Resend \/ Read \/ Restart`,
+    ),
+  );
+  const sender = (retries: boolean) =>
+    check(folder, {
+      spec: 'Retry.tla',
+      roles: () => ({
+        sent: role('a', {
+          init: () => false,
+          events: [{ type: 'Send' }, { type: 'Resend' }, { type: 'Read' }],
+          restart: (sent) => sent,
+          step: (sent, { type }: { type: string }) =>
+            type === (sent ? retries && 'Resend' : 'Send')
+              ? { state: true, messages: [{ type: 'data' }] }
+              : undefined,
+        }),
+      }),
+      read: (nodes: object, msgs: []) => ({ ...nodes, msgs }),
+    });
+  expect((await sender(true)).claim).toMatch(/^IDENTICAL/);
+  const { verdict, gaps } = await sender(false);
+  expect([verdict, gaps]).toEqual(['incomplete', ['declined Resend']]);
+});
+
 describe('a list of events that depends on the state', () => {
   const calls = (type: string, clients: readonly string[]) => clients.map((c) => ({ type, c }));
   const listing = (releasers: (s: Lock) => readonly string[]) =>

@@ -1,5 +1,5 @@
 /** The printed table passes correct code, and does not follow the bug of wrong code. */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { module, project } from '../adapters/support.ts';
 import { acquire, advised, check, LOCK, type Lock, lock, release, SHIP, ship } from './support.ts';
 
@@ -129,16 +129,85 @@ test('a field with values of another form is proposed, and not ignored', async (
   );
 });
 
-test('an event that never changes a variable is proposed as silent', async () => {
+test.for([
+  [true, 'ping: () => [], // it has never changed a variable', 'REFINES'],
+  [false, 'ping: () => undefined, // the code always ignores it', 'INCOMPLETE'],
+] as const)('a silent event that is handled: %s', async ([isHandled, line, expected]) => {
+  type Counter = { x: number; pinged: boolean };
   const { lines, label } = await followed({
     spec: 'Counter.tla',
-    init: () => ({ x: 0 }),
+    init: () => ({ x: 0, pinged: false }),
     events: ['up', 'clear', 'ping'],
-    step: ({ x }: { x: number }, event: string) =>
-      ({ up: { x: Math.min(3, x + 1) }, clear: { x: x % 3 } })[event],
+    step: (s: Counter, event: string) =>
+      event === 'ping'
+        ? { ...s, pinged: isHandled }
+        : { ...s, x: event === 'up' ? Math.min(3, s.x + 1) : s.x % 3 },
+    read: ({ x }: Counter) => ({ x }),
   });
-  expect(lines).toContain('ping: () => [], // it has never changed a variable');
-  expect(label).toBe('IDENTICAL');
+  expect(lines).toContain(line);
+  expect(label).toBe(expected);
+});
+
+test('a guess from the effect alone names the actions that it may have been swapped with', async () => {
+  const { lines } = await followed(reducer((isLock, id) => ({ type: isLock ? 'in' : 'out', id })));
+  expect(lines).toContain(
+    "[{ type: 'Acquire', c: e.id }], // or Release? Only the code says which",
+  );
+});
+
+describe('an event that carries a whole message', () => {
+  type Packet = { what: string; n: number };
+  const mail = (form: (packet: Packet) => object, steps?: object) => {
+    folder.write(
+      module(
+        'Mail',
+        String.raw`VARIABLE box
+Init == box = {[what |-> "ask", n |-> 1], [what |-> "tell", n |-> 1]}
+Answer(m) == m.what = "ask" /\ box' = box \ {m}
+File(m) == m.what = "tell" /\ box' = box \ {m}
+Next == \E m \in box : Answer(m) \/ File(m)`,
+      ),
+    );
+    const all = ['ask', 'tell'].map((what) => ({ what, n: 1 }));
+    const events = all.map((packet) => ({ type: 'got', packet: form(packet) }));
+    return {
+      spec: 'Mail.tla',
+      init: () => ({ box: all }),
+      events,
+      step: ({ box }: { box: Packet[] }, event: (typeof events)[0]) => ({
+        box: box.filter((one) => one !== all[events.indexOf(event)]),
+      }),
+      steps,
+    };
+  };
+
+  test('gets it as one argument', async () => {
+    const { lines, label } = await followed(mail((packet) => packet));
+    expect(lines).toContain("e.packet.what === 'ask' ? [{ type: 'Answer', m: e.packet }] :");
+    expect(label).toBe('IDENTICAL');
+  });
+
+  test('is told to convert one of another form, and not to ignore its fields', async () => {
+    const options = mail(({ what, n }) => ({ sort: what, number: n }));
+    expect((await check(folder, options)).gaps).toEqual(['unnamed got']);
+    expect((await followed(options)).lines).toContain('e.packet has other values than m');
+  });
+
+  test('has its tag mapped by an entry whose last branch does not test it', async () => {
+    const got = ({ packet: { what, n } }: { packet: Packet }) => [
+      what === 'ask'
+        ? { type: 'Answer', m: { what, n } }
+        : { type: 'File', m: { what: 'tell', n } },
+    ];
+    expect(
+      (
+        await check(
+          folder,
+          mail((packet) => packet, { got }),
+        )
+      ).claim,
+    ).toMatch(/^IDENTICAL/);
+  });
 });
 
 test('the actions and choices below a set that depends on the state are proposed by name', async () => {
