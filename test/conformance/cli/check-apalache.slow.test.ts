@@ -156,7 +156,7 @@ describe('model options on the command line', () => {
     ] as const;
     for (const [config, flags, expected] of cases) {
       folder.write({ 'Lift.cfg': config });
-      expect((await check(...flags)).code).toBe(0);
+      expect((await check(...flags, '--accept', 'unchecked=properties')).code).toBe(0);
       expect(asked().filter((arg) => arg.startsWith('--no-deadlock'))).toEqual(expected);
     }
   });
