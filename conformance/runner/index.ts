@@ -177,7 +177,7 @@ export {
   subjectOf,
 } from './project/subject.ts';
 export { ANY_PROPERTY, pastViolationGaps } from './project/unchecked.ts';
-export { isTaken } from './project/untaken.ts';
+export { actionEvidence, isTaken } from './project/untaken.ts';
 export { pureBinding, role } from './pure/binding.ts';
 export type { ClusterState } from './pure/cluster.ts';
 export { each } from './pure/each.ts';

@@ -4,9 +4,10 @@
  */
 import { readdirSync } from 'node:fs';
 import { dirname, join, normalize, relative, resolve } from 'node:path';
-import { budgetOf, TlaError } from '../../checker/index.ts';
+import { budgetOf, TlaError, withoutProperties } from '../../checker/index.ts';
 import type { Answer, Question } from '../../engines/index.ts';
 import {
+  actionEvidence,
   COMMAND_LINE,
   checkGaps,
   coverersOf,
@@ -140,12 +141,15 @@ async function searchFolder(
     lacks.some((lack) => mayClose(sibling, lack, distance));
 
   let searches = 0;
-  const searchIn = ({ model }: Sibling, states: number): Promise<Searched> => {
+  const searchIn = (sibling: Sibling, states: number): Promise<Searched> => {
     if (searches++ === SILENT_SEARCHES)
       search.onNotice?.(
         `Searching the other models in ${folder} for ${counted(lacks.length, 'open gap')}.`,
       );
-    return searchStart(model, states, search);
+    const needsProperties = lacks.some(
+      (lack) => lack.gap.of !== 'untaken' && mayClose(sibling, lack, distance),
+    );
+    return searchStart(sibling.model, states, needsProperties, search);
   };
 
   let waiting = likeliestFirst(siblingsIn(folder, all[0].spec, search), all);
@@ -226,10 +230,15 @@ interface Searched {
   readonly isOver: boolean;
 }
 
-/** A model that has an error, or that does not end as expected, gives no evidence. */
+/**
+ * A model that has an error gives no evidence. One that does not end as expected still shows that
+ * its actions are possible, but nothing about its properties.
+ * @param needsProperties false if only actions are sought. Properties often take most of the time.
+ */
 async function searchStart(
   { spec, config, expectation, limits }: ConfigModel,
   states: number,
+  needsProperties: boolean,
   { cwd, flags, done: _, ...hooks }: SiblingSearch,
 ): Promise<Searched> {
   const { simulate, depth = DEPTH } = limits;
@@ -250,8 +259,10 @@ async function searchStart(
   try {
     const task = await checkTask({ cwd, argv: [] }, spec, options, loadSharedModel);
     const tooMuchWork = new TlaError('evaluation', 'the states take too much work to compute');
+    const { model: read } = task.question;
     const answer = await task.engine.check({
       ...task.question,
+      ...(read && !needsProperties && { model: { ...read, model: withoutProperties(read.model) } }),
       ...hooks,
       // Learning a layout would search without the budget.
       layout: 'plain',
@@ -259,14 +270,16 @@ async function searchStart(
       onPrint: () => {},
     });
     const claimsToHold = expected.verdict === 'holds' && (answer.distinct ?? 0) > 0;
-    const evidence = evidenceOf(answer, task.subject, claimsToHold);
+    const ofActions = actionEvidence(answer, task.subject);
+    const evidence = needsProperties ? evidenceOf(answer, task.subject, claimsToHold) : ofActions;
     if (answer.verdict === 'incomplete') return { evidence, isOver: maxStates < states };
     if (answer.error?.message === tooMuchWork.message) return { evidence, isOver: false };
 
     const found = verdictOf(answer);
     if (found?.verdict === 'holds' && runs !== simulate) return { evidence, isOver: false };
     const isExpected = found !== undefined && wrongVerdict(expected, found) === undefined;
-    return { ...(isExpected && { evidence }), isOver: true };
+    if (isExpected) return { evidence, isOver: true };
+    return { ...(found && { evidence: ofActions }), isOver: true };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     return { isOver: true };

@@ -74,6 +74,8 @@ describe('an action that the model does not take', () => {
     ['takes it after thousands of states, and is far larger', tank(2_000_000_000, '', 3000)],
     ['is slow, and takes it', tank(3, '\\* expect: holds (slow)')],
     ['is simulated, and takes it', tank(3, '\\* expect: holds (simulate 50)')],
+    ['has an unexpected violation', tank(3, 'INVARIANT Within')],
+    ['has lost its expected violation', tank(3, 'INVARIANT Natural \\* expect: violates Natural')],
     ['accepts it', tank(2, '\\* accept untaken: Spill')],
   ])('is no gap if a sibling %s', async (_, other) => {
     write(tank(1), { 'Tank_a.cfg': 'INIT Wrong', 'Tank_other.cfg': other });
@@ -84,8 +86,6 @@ describe('an action that the model does not take', () => {
     ['does not take it', tank(2)],
     ['only takes it out of its constraint', tank(3, 'CONSTRAINT Within')],
     ['is skipped', tank(3, '\\* expect: skip, because it is broken')],
-    ['has an unexpected violation', tank(3, 'INVARIANT Within')],
-    ['has lost its expected violation', tank(3, 'INVARIANT Natural \\* expect: violates Natural')],
     ['stops before it', tank(500, '\\* expect: holds (states 10)', 400)],
   ])('is a gap if the sibling %s', async (_, other) => {
     write(tank(1), { 'Tank_other.cfg': other });
