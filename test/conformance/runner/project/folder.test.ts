@@ -92,9 +92,16 @@ describe('a name that does not exist', () => {
   );
 
   test('`lockstep check --constant Retries=3` is accepted although Retries is a definition, not a CONSTANT', async () => {
-    expect(await doorProject().run(['check', 'Door.tla', '--constant', 'Retries=3'])).toMatchObject(
-      { code: 0, err: '' },
-    );
+    expect(
+      await doorProject().run([
+        'check',
+        'Door.tla',
+        '--constant',
+        'Retries=3',
+        '--accept',
+        'unchecked=properties',
+      ]),
+    ).toMatchObject({ code: 0, err: '' });
   });
 
   test.for([['check', 'Door.tla'], ['conform']])(

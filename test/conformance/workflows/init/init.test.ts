@@ -37,7 +37,7 @@ const BROKEN = {
     file: 'src/two-phase-commit.ts',
     right: "decision.\n      if (s.vote !== 'working')",
     wrong: "decision.\n      if (s.vote !== 'working' && s.vote !== 'prepared')",
-    says: /VoteNo\(p1\), is disabled when p1 handles refuse/,
+    says: /The code takes VoteNo\(p1\) here, the specification does not/,
   },
   'bounded-queue': {
     file: 'src/ring.ts',
