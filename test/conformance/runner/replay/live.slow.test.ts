@@ -202,7 +202,7 @@ test('the trace of a race does not pass if the calls of the binding never overla
   await modelOf('conform', 'race.mjs', '--trace-out', 'copied.itf.json');
   folder.write({
     'copied.mjs': `import { liveBinding } from ${LIVE};
-export default liveBinding({ spec: 'Bank.tla', create: () => ({ balance: 0 }), copy: (s) => ({ ...s }),
+export default liveBinding({ spec: 'Bank.tla', create: () => ({ balance: 0 }), copy: (s) => ({ ...s }), concurrency: 1,
   handlers: { Deposit: (s) => void (s.balance < 2 && s.balance++) }, read: (s) => s });`,
   });
   expect(await modelOf('replay', 'copied.mjs', 'copied.itf.json')).toMatchObject({
