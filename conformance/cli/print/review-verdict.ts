@@ -196,7 +196,7 @@ function formerSentences(review: Review): readonly string[] {
     const subject = change === 'removed' ? 'it' : 'its old formula';
     if (violated) return `${change}, and ${subject} no longer holds`;
     if (unchecked) return `${change}, and ${subject} was not checked`;
-    return `${change}, but ${subject} still holds${isTested ? ' in a test' : ''}`;
+    return `${change}, but ${subject} still holds ${isTested ? 'in a test' : 'within the bounds'}`;
   });
   return [...endings].map(([ending, same]) => {
     const names = firstFew(same.map(({ name }) => name));

@@ -15,7 +15,8 @@ Bounded == n <= Max
 ====
 `,
   'Count.cfg': 'CONSTANT Max = 3\nINIT Init\nNEXT Next\nINVARIANT Bounded\nCHECK_DEADLOCK FALSE\n',
-  'Other.cfg': '\\* module: Count\nCONSTANT Max = 2\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n',
+  'Other.cfg':
+    '\\* module: Count\nCONSTANT Max = 2\nINIT Init\nNEXT Next\nINVARIANT Bounded\nCHECK_DEADLOCK FALSE\n',
   'code.mjs': 'export function Up(max, s) {\n  return s.n < max ? { n: s.n + 1 } : undefined;\n}\n',
   'binding.mjs': `import { Up } from './code.mjs';
 const binding = {

@@ -161,7 +161,7 @@ it.each(ROWS)(
     else expect(last).not.toContain('Checked every');
     if (outcome === 'tested')
       expect(last).toMatch(
-        /not (exhaustive|checked|show)|(nothing|No property) was|agree (as far as compared|within the bounds)|only tested/,
+        /not (exhaustive|checked|show)|(nothing|No property) was|agree (as far as compared|within the bounds)|holds within the bounds|only tested/,
       );
   },
 );

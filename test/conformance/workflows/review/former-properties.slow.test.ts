@@ -80,9 +80,15 @@ test('a review shows the path to the violation, and the option that accepts it',
 });
 
 test.each<[readonly Edit[], string]>([
-  [[WITHOUT_SAFE], 'Safe was removed, but it still holds.'],
-  [[['Dial.cfg', 'PROPERTY Returns', '']], 'Returns was removed, but it still holds.'],
-  [[['Dial.tla', 'Top == 5', 'Top == 4']], 'Safe was edited, but its old formula still holds.'],
+  [[WITHOUT_SAFE], 'Safe was removed, but it still holds within the bounds.'],
+  [
+    [['Dial.cfg', 'PROPERTY Returns', '']],
+    'Returns was removed, but it still holds within the bounds.',
+  ],
+  [
+    [['Dial.tla', 'Top == 5', 'Top == 4']],
+    'Safe was edited, but its old formula still holds within the bounds.',
+  ],
   [[['Dial.cfg', '4', '3']], 'The checks differ, but no step does'],
 ])('a review passes %j, with the headline "%s"', async (edits, expected) => {
   const { code, text } = await reviewed(new Dial().commit().edit(...edits));
@@ -93,6 +99,6 @@ test.each<[readonly Edit[], string]>([
 test('a removed invariant reads the new values of the constants', async () => {
   const dial = new Dial().edit(['Dial.tla', 'Top == 5', 'Top == Size']).commit();
   const { code, text } = await reviewed(dial.edit(LARGER, WITHOUT_SAFE));
-  expect(text).toContain('CHANGED Safe was removed, but it still holds.');
+  expect(text).toContain('CHANGED Safe was removed, but it still holds within the bounds.');
   expect(code).toBe(0);
 });
