@@ -14,7 +14,12 @@ afterAll(() => project.remove());
 const run = (line: string) => project.run(line.split(' '));
 
 const ALONE = 'ours/basic/models/MCBasicRaft_alone.cfg';
-project.write({ 'copy/Mine.cfg': project.read(ALONE).replace(/MaxIndex = \d/, 'MaxIndex = 1') });
+/** The copy has no sibling that would close the gaps of a single server. */
+const GAPS = `\\* accept untaken: UpdateTerm, HandleRequestVote, HandleRequestVoteResponse, AppendEntries, ReturnToFollower, RejectAppendEntries, AcceptAppendEntries, HandleAppendEntriesResponse
+`;
+project.write({
+  'copy/Mine.cfg': GAPS + project.read(ALONE).replace(/MaxIndex = \d/, 'MaxIndex = 1'),
+});
 
 /** Each name, with a setting that only its model has, and the model's number of states. */
 const NAMES: readonly (readonly [string, string, number])[] = [
