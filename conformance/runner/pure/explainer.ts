@@ -3,7 +3,7 @@
  *
  * The shortest explanation wins: no step, then one, then a few. Longer ones are first sought among
  * the steps that touch only what the code has changed, because that is fast, and because a step of
- * another node is seldom a part of the explanation. Each must contain the steps that the event means.
+ * another node is seldom a part of the explanation. Each has the steps that the event means.
  *
  * Tests: test/conformance/runner/pure/inference.test.ts.
  */

@@ -99,7 +99,8 @@ async function withGaps(
   const asked: Trial[] = [];
   for (const trial of trials) {
     const { path } = trial.original;
-    const [confirmed, open] = [[...trial.confirmed], [...trial.open]];
+    const confirmed = [...trial.confirmed];
+    const open = [...trial.open];
     const { gaps = [] } = judged.find(({ config }) => config === path) ?? {};
     for (const obstacle of gapObstacles(path, gaps)) {
       // Behind another obstacle, the gap rests on a proposal that the user has not confirmed.
