@@ -24,7 +24,7 @@ import type { Explanation } from './explainer.ts';
 import type { Inferring, Taken } from './inferring.ts';
 import type { Meaning } from './meanings.ts';
 import type { Offers } from './offers.ts';
-import { FACTS, type Facts, type Input } from './system.ts';
+import { FACTS, type Facts, type Input, isAlwaysIgnored } from './system.ts';
 
 export class InferringCheck extends PairCheck<unknown, Input> {
   declare protected readonly sides: Inferring;
@@ -70,7 +70,7 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     taken: readonly Taken[],
     offers: Offers | undefined,
   ): void {
-    const { meanings, graph, system } = this.sides;
+    const { meanings, graph } = this.sides;
     const enabled = graph.stepsFrom(from);
     const isAgreed = this.mismatches.length === 0;
     const now = ++this.comparisons;
@@ -85,7 +85,7 @@ export class InferringCheck extends PairCheck<unknown, Input> {
       if (facts.cause !== 'event') continue;
       const meaning = meanings.of(facts, from.state);
       offers?.note(facts, meaning, false);
-      if (system.alwaysIgnores(facts.kind)) this.noteIdle(facts, meaning, enabled);
+      if (isAlwaysIgnored(facts)) this.noteIdle(facts, meaning, enabled);
       if (isAgreed && meaning.patterns[0]?.labels.some(isTaken))
         this.checkIgnored(input, this.stepOfAnother(from, facts, meaning, taken));
     }
@@ -94,14 +94,15 @@ export class InferringCheck extends PairCheck<unknown, Input> {
 
   /** A step that only sends a message again changes nothing, so no omission shows it. */
   private noteIdle(
-    { kind }: Facts,
+    facts: Facts,
     { patterns: [pattern] }: Meaning,
     enabled: readonly SpecEdge[],
   ): void {
     const isPlain =
       pattern?.action?.assigns && !pattern.action.isInner && pattern.choices.length === 0;
     const step = isPlain ? enabled.find(({ label }) => pattern.labels.includes(label)) : undefined;
-    if (step !== undefined) this.sides.experience.idle.set(kind, this.sides.nameOf(step.label));
+    if (step !== undefined)
+      this.sides.experience.idle.set(facts.kind, [facts, this.sides.nameOf(step.label)]);
   }
 
   private checkIgnored(ignored: Input, step: SpecEdge | undefined): void {

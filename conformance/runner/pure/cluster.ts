@@ -78,7 +78,6 @@ export class Cluster implements System {
   private readonly deliveries: WeakMap<Envelope, readonly Input[]> = new WeakMap();
   private readonly messages: Recent<readonly unknown[]> = new Recent();
   private readonly arrivals: Recent<readonly Input[]> = new Recent();
-  /** The kinds of events for which a node has changed its state, or has sent a message. */
   private readonly handled: Set<string> = new Set();
   private readonly canonical: Canonical = new Canonical();
 
@@ -99,6 +98,7 @@ export class Cluster implements System {
           node: typeof names === 'object' ? id : undefined,
           steps: typedAs(code.steps),
           beforeState: 2,
+          handled: this.network.kind === 'history' ? this.handled : undefined,
           argumentsIn: (state) => [id, typedAs<ClusterState>(state).nodes[id]],
         };
         return { name: String(id), id, role, code, owner, own: new Recent(), firstAt: [] };
@@ -349,10 +349,6 @@ export class Cluster implements System {
       // The delivery itself reports the error.
       return false;
     }
-  }
-
-  alwaysIgnores(kind: string): boolean {
-    return this.network.kind === 'history' && !this.handled.has(kind);
   }
 
   repeat({ nodes }: ClusterState, input: Input, wrap: (x: unknown) => unknown): void {

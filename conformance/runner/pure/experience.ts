@@ -18,7 +18,7 @@ export class Experience {
   /** For each action that was enabled, whether any of its steps has changed a variable. */
   readonly changes: Map<string, boolean> = new Map();
   /** For each kind of own event that was ignored although its step was enabled, that action. */
-  readonly idle: Map<string, string> = new Map();
+  readonly idle: Map<string, readonly [event: Facts, action: string]> = new Map();
   /** False once an event was silent, or has taken several steps. */
   isOneToOne = true;
   /** True once a delivery has taken a step that nothing has named. */

@@ -139,11 +139,6 @@ export class Reducer implements System {
     return [];
   }
 
-  /** Without a network, only a change of the state can show that an event was handled. */
-  alwaysIgnores(): boolean {
-    return false;
-  }
-
   repeat(state: unknown, input: Input, wrap: (x: unknown) => unknown): void {
     this.call(wrap(state), input, wrap(input[FACTS].event));
   }

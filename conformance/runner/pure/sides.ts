@@ -36,7 +36,7 @@ import { Offers } from './offers.ts';
 import { isScalar, Patterns } from './patterns.ts';
 import { Proposals } from './proposals.ts';
 import type { Setting } from './setting.ts';
-import { type Cause, FACTS, type Input, isObject, type System } from './system.ts';
+import { type Cause, FACTS, type Input, isAlwaysIgnored, isObject, type System } from './system.ts';
 import { Unmapped } from './unmapped.ts';
 import { Variables } from './variables.ts';
 
@@ -165,9 +165,9 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     // A search may meet an action's own event only after the last step that it follows.
     for (const name of followers) if (asked.has(name)) this.departures.note('unasked', name);
     for (const { name, text } of ambiguities) this.departures.note('unasked', name, text);
-    const unsent = [...idle].flatMap(([kind, name]): Unchecked | [] => {
+    const unsent = [...idle].flatMap(([kind, [facts, name]]): Unchecked | [] => {
       const text = `that the code takes ${name}, because it has always ignored the event ${kind}`;
-      return this.system.alwaysIgnores(kind) ? { of: 'declined', name, text } : [];
+      return isAlwaysIgnored(facts) ? { of: 'declined', name, text } : [];
     });
     return [
       ...this.unmapped.gaps(),

@@ -33,6 +33,11 @@ export interface Owner {
   readonly beforeState: number;
   /** An entry's arguments after the event, in a state of the whole system. */
   argumentsIn(state: unknown): readonly unknown[];
+  /**
+   * Set if messages are kept in a history, where sending one again changes nothing. It has the
+   * kinds of events for which a node has changed its state, or has sent a message.
+   */
+  readonly handled?: ReadonlySet<string> | undefined;
 }
 
 export interface Facts {
@@ -71,13 +76,13 @@ export interface System extends CodeModel<unknown, Input> {
    * @param isStepLeft whether the specification has a step that the nodes have not taken
    */
   networkInputs(state: unknown, isStepLeft: boolean): readonly Input[];
-  /**
-   * True if a node has done nothing so far for the events of this kind. Sending a message again
-   * counts, although a history shows no change.
-   */
-  alwaysIgnores(kind: string): boolean;
   /** Calls the user's reducer again, with the arguments that `wrap` returns. */
   repeat(state: unknown, input: Input, wrap: (x: unknown) => unknown): void;
+}
+
+/** True if the nodes have done nothing so far for this kind of event, not even send a message. */
+export function isAlwaysIgnored({ owner, kind }: Facts): boolean {
+  return owner?.handled?.has(kind) === false;
 }
 
 export function isObject(x: unknown): x is Readonly<Record<string, unknown>> {
