@@ -6,7 +6,11 @@ let folder: Folder;
 beforeAll(() => {
   folder = new Folder();
   folder.write({
-    ...spec('M', "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nFew == x < 9"),
+    ...spec(
+      'M',
+      "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nFew == x < 9\nSome == x >= 0",
+      'INIT Init\nNEXT Next\nINVARIANT Some\n',
+    ),
     'sub/Other.cfg': 'INIT Init\nNEXT Next\n',
   });
   folder.write({
