@@ -36,5 +36,6 @@ export {
 } from './text/format.ts';
 export { fingerprint } from './text/hash.ts';
 export { errorCode, INTERRUPTED, messageOf } from './text/message.ts';
+export { member, propertyName, quoted } from './text/typescript.ts';
 export { isLoopback } from './text/url.ts';
 export { filled, wrapWords } from './text/wrap.ts';

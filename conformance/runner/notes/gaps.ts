@@ -1,6 +1,6 @@
 /** The kinds of gaps, and the lines that accept them. docs/results.md has a row for each kind. */
 import { TlaError } from '../../checker/index.ts';
-import { groupBy, listOf, shellWords } from '../../support/index.ts';
+import { groupBy, listOf, quoted, shellWords } from '../../support/index.ts';
 
 /**
  * Where a gap can be accepted: in the `accept` of a binding, in a comment of a configuration, or
@@ -177,11 +177,6 @@ function linesAt(place: Acceptance, gaps: readonly Open[]): readonly string[] {
         ),
       ];
   }
-}
-
-export function quoted(text: string): string {
-  const json = JSON.stringify(text);
-  return /['\\]/.test(json) ? json : `'${text}'`;
 }
 
 /**

@@ -4,9 +4,9 @@ import { typedAs } from '../compare/cast.ts';
 import { Recent } from '../compare/recent.ts';
 import { Canonical } from './canonical.ts';
 import { each } from './each.ts';
-import { isSameEvent } from './events.ts';
 import { addressOf, type Envelope, type InFlight, Network } from './network.ts';
 import type { AnyClusterOptions, AnyNodeCode } from './options.ts';
+import { Repeats } from './repeats.ts';
 import type { Setting } from './setting.ts';
 import {
   type Cause,
@@ -34,8 +34,7 @@ interface Member {
   readonly owner: Owner;
   /** The inputs of its own, for each of its states. */
   readonly own: Recent<readonly Input[]>;
-  /** `events` often returns equal events in the same positions. These are the first of them. */
-  readonly firstAt: Facts[];
+  readonly repeats: Repeats;
 }
 
 /** What a node does with an event. It is null if nothing happens. */
@@ -101,7 +100,15 @@ export class Cluster implements System {
           handled: this.network.kind === 'history' ? this.handled : undefined,
           argumentsIn: (state) => [id, typedAs<ClusterState>(state).nodes[id]],
         };
-        return { name: String(id), id, role, code, owner, own: new Recent(), firstAt: [] };
+        return {
+          name: String(id),
+          id,
+          role,
+          code,
+          owner,
+          own: new Recent(),
+          repeats: new Repeats(),
+        };
       });
     });
     this.listsByState = this.members.some(({ code }) => typeof code.events === 'function');
@@ -160,19 +167,15 @@ export class Cluster implements System {
 
     const listed = typeof events === 'function' ? events(state, member.id) : events;
     const inputs = [
-      ...Array.from(listed, (event, position) => this.ownInput(member, event, position)),
+      ...Array.from(listed, (event, position) =>
+        member.repeats.inputAt(position, event, (sameAs) =>
+          this.inputOf(member, event, { sameAs }),
+        ),
+      ),
       ...(restart === undefined ? [] : [this.restartOf(member, restart)]),
     ];
     if (isObject(key)) member.own.set(key, inputs);
     return inputs;
-  }
-
-  private ownInput(member: Member, event: unknown, position: number): Input {
-    const earlier = member.firstAt[position];
-    const sameAs = earlier && isSameEvent(earlier.event, event) ? earlier : undefined;
-    const input = this.inputOf(member, event, { sameAs });
-    if (sameAs === undefined) member.firstAt[position] = input[FACTS];
-    return input;
   }
 
   private deliveriesOf(envelope: Envelope): readonly Input[] {

@@ -9,12 +9,18 @@
  * Tests: test/conformance/runner/pure/proposals.test.ts and renaming.test.ts.
  */
 import type { Heap } from '../../checker/index.ts';
-import { groupBy, listOf, once, sumOf, uniqueBy } from '../../support/index.ts';
+import {
+  groupBy,
+  listOf,
+  member,
+  once,
+  propertyName,
+  sumOf,
+  uniqueBy,
+} from '../../support/index.ts';
 import type { Action, Actions } from './actions.ts';
 import { type Field, fieldsOf, nameOfField, UNTAGGED, valueAt } from './events.ts';
 import {
-  accessText,
-  keyText,
   literalText,
   NODE,
   ProposedStep,
@@ -180,7 +186,7 @@ export class Proposals {
 
 /** The fields, and the objects that contain them, since an argument may be a whole message. */
 function sourcesIn(seen: readonly Seen[]): readonly Source[] {
-  const codeOf = (path: readonly string[]): string => `e${path.map(accessText).join('')}`;
+  const codeOf = (path: readonly string[]): string => path.reduce(member, 'e');
   const paths = seen.flatMap(({ fields }) =>
     fields.flatMap(({ path }) => [path, ...path.slice(1).map((_, i) => path.slice(0, i + 1))]),
   );
@@ -223,7 +229,7 @@ function entryLines(kind: string, branches: readonly Branch[]): readonly string[
   const used = branches.flatMap((branch) => branch.used);
   const event = used.some((source) => source !== NODE) ? 'e' : undefined;
   const parameters = used.includes(NODE) ? `${event ?? '_'}, ${NODE.code}` : (event ?? '');
-  const head = `${keyText(kind)}: (${parameters}) =>`;
+  const head = `${propertyName(kind)}: (${parameters}) =>`;
   const comment = ({ doubts }: Branch): string => doubts.map((text) => ` // ${text}`).join('');
 
   const [only] = branches;

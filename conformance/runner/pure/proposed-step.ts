@@ -1,13 +1,12 @@
 /** Proposes the arguments with which some events take an action, and writes that step as code. */
 import type { Heap } from '../../checker/index.ts';
-import { attempt } from '../../support/index.ts';
+import { attempt, propertyName, quoted } from '../../support/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import type { SpecState } from '../compare/collector.ts';
 import { fits } from '../compare/matcher.ts';
 import type { SpecEdge } from '../compare/spec-graph.ts';
 import { toJson } from '../compare/to-json.ts';
 import { fieldName } from '../compare/witnesses.ts';
-import { quoted } from '../notes/gaps.ts';
 import type { Action, Actions, Arguments } from './actions.ts';
 import type { Field } from './events.ts';
 import { isObject } from './system.ts';
@@ -93,7 +92,7 @@ export class ProposedStep {
       }),
     );
 
-    const given = [...values].map(([parameter, code]) => `${keyText(parameter)}: ${code}`);
+    const given = [...values].map(([parameter, code]) => `${propertyName(parameter)}: ${code}`);
     const unfit = pairings.filter(({ score }) => score === 0);
     const open = parameters.filter((parameter) => !values.has(parameter));
     const used = pairings.map(({ source }) => source);
@@ -213,16 +212,4 @@ export function wordsOf(name: string): readonly string[] {
 
 export function literalText(value: unknown): string {
   return typeof value === 'string' ? quoted(value) : String(value);
-}
-
-function isIdentifier(name: string): boolean {
-  return /^[A-Za-z_$][\w$]*$/.test(name);
-}
-
-export function keyText(name: string): string {
-  return isIdentifier(name) || /^(0|[1-9]\d*)$/.test(name) ? name : quoted(name);
-}
-
-export function accessText(name: string): string {
-  return isIdentifier(name) ? `.${name}` : `[${keyText(name)}]`;
 }

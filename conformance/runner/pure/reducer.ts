@@ -5,8 +5,8 @@ import { typedAs } from '../compare/cast.ts';
 import { CodeHash } from '../compare/code-hash.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
-import { isSameEvent } from './events.ts';
 import type { AnyReducerOptions } from './options.ts';
+import { Repeats } from './repeats.ts';
 import type { Setting } from './setting.ts';
 import {
   FACTS,
@@ -30,8 +30,7 @@ export class Reducer implements System {
 
   /** `events` often returns the same objects again, and what is known about them then stays. */
   private readonly inputs: Recent<Input> = new Recent();
-  /** Otherwise it often returns equal ones in the same positions. These are the first of them. */
-  private readonly firstAt: Facts[] = [];
+  private readonly repeats: Repeats = new Repeats();
 
   /** @throws BindingError */
   constructor(options: AnyReducerOptions, setting: Setting) {
@@ -75,14 +74,8 @@ export class Reducer implements System {
       const known = isObject(event) ? this.inputs.get(event) : undefined;
       if (known !== undefined) return known;
 
-      // The reducer still gets the new object, because code can tell it from an equal one.
-      const earlier = this.firstAt[position];
-      if (earlier !== undefined && isSameEvent(earlier.event, event))
-        return this.inputOf(event, earlier);
-
-      const input = this.inputOf(event, undefined);
-      this.firstAt[position] = input[FACTS];
-      if (isObject(event)) this.inputs.set(event, input);
+      const input = this.repeats.inputAt(position, event, (sameAs) => this.inputOf(event, sameAs));
+      if (isObject(event) && input[FACTS].sameAs === undefined) this.inputs.set(event, input);
       return input;
     });
   }

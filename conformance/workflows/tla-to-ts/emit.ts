@@ -4,7 +4,7 @@
 
 import type { Model, ResolvedModule } from '../../checker/index.ts';
 import { fieldName } from '../../runner/index.ts';
-import { groupBy } from '../../support/index.ts';
+import { groupBy, propertyName, quoted } from '../../support/index.ts';
 import {
   type FunctionShape,
   type Learned,
@@ -20,7 +20,6 @@ import {
   type Variant,
 } from './learn.ts';
 import { aliasesIn, readType } from './read-types.ts';
-import { propertyName, quoted } from './syntax.ts';
 
 const LINE = 140;
 /**

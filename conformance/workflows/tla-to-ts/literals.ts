@@ -1,9 +1,9 @@
 /** Formats TLA+ values as TypeScript literals of the generated types. */
 import { elementsOf, type Heap, K_FN, K_REC, K_SEQ, K_SET } from '../../checker/index.ts';
+import { propertyName, quoted } from '../../support/index.ts';
 import { scalarOf } from '../../traces/index.ts';
 import type { Emitter } from './emit.ts';
 import { emptyShape, type Shape } from './learn.ts';
-import { propertyName, quoted } from './syntax.ts';
 
 /**
  * @param shape the shape of the place that holds the value. It decides, for example, whether a

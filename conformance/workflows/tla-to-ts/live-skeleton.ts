@@ -1,4 +1,6 @@
 /** Generates a starter project whose code is a class with a method for each action. */
+
+import { propertyName, quoted } from '../../support/index.ts';
 import { Emitter } from './emit.ts';
 import { camel, Identifiers } from './identifiers.ts';
 import type { Shape } from './learn.ts';
@@ -14,7 +16,6 @@ import {
   stubsOf,
   testText,
 } from './stubs.ts';
-import { propertyName, quoted } from './syntax.ts';
 
 interface Class {
   readonly name: string;

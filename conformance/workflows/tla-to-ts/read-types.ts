@@ -3,8 +3,8 @@
  * the code keeps its data in its own way: see "Values" in docs/reference/bindings.md.
  */
 import { isNilName } from '../../runner/index.ts';
+import { propertyName } from '../../support/index.ts';
 import type { FunctionShape, SequenceShape, Shape, Variant } from './learn.ts';
-import { propertyName } from './syntax.ts';
 
 /**
  * No name of a specification has a dollar sign. `& object` keeps a string from being a collection.

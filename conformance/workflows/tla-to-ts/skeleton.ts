@@ -1,5 +1,6 @@
 /** Generates a starter project whose code is a pure function for each action. */
 
+import { propertyName, quoted } from '../../support/index.ts';
 import { Emitter } from './emit.ts';
 import { Identifiers } from './identifiers.ts';
 import { literal } from './literals.ts';
@@ -14,7 +15,6 @@ import {
   stubsOf,
   testText,
 } from './stubs.ts';
-import { propertyName, quoted } from './syntax.ts';
 
 /** The names that the generated files use themselves. */
 const TAKEN = ['init', 'pureBinding', 'notWritten', 'SPEC', 's', 'a', 'Specified'];

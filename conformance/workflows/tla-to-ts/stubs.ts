@@ -4,11 +4,10 @@
  */
 import type { Heap } from '../../checker/index.ts';
 import { fieldName } from '../../runner/index.ts';
-import { groupBy } from '../../support/index.ts';
+import { groupBy, member, quoted } from '../../support/index.ts';
 import type { Emitter } from './emit.ts';
 import { camel, Identifiers } from './identifiers.ts';
 import type { Learned, LearnedAction, LearnedActions } from './learn.ts';
-import { member, quoted } from './syntax.ts';
 
 export interface SkeletonInput {
   readonly learned: Learned;

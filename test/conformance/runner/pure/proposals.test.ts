@@ -56,13 +56,16 @@ test.for<[string, Make]>([
       payload: { 'user id': id, n: 1 },
     }),
   ],
-  ["0: (e) => [{ type: 'Release', c: e.by }],", (isLock, by) => ({ type: Number(isLock), by })],
+  ["'0': (e) => [{ type: 'Release', c: e.by }],", (isLock, by) => ({ type: Number(isLock), by })],
   [
     "e.op === 'in' ? [{ type: 'Acquire', c: e.by }] :",
     (isLock, by) => ({ by, op: isLock ? 'in' : 'out' }),
   ],
   ["e[0] === false ? [{ type: 'Release', c: e[1] }] :", (isLock, c) => [isLock, c]],
-  [`"it's */ \\n\\\\": (e) =>`, (isLock, id) => ({ type: isLock ? "it's */ \n\\" : '`x`', id })],
+  [
+    String.raw`'it\'s */ \n\\': (e) =>`,
+    (isLock, id) => ({ type: isLock ? "it's */ \n\\" : '`x`', id }),
+  ],
   [
     "'unlock c2': () => [{ type: 'Release', c: 'c2' }],",
     (isLock, c) => `${isLock ? 'lock' : 'unlock'} ${c}`,
