@@ -67,6 +67,8 @@ export interface Row {
    */
   readonly isSimulated?: true;
   readonly isCutShort?: true;
+  /** Set if a violated property has ended the search, whether or not that was expected. */
+  readonly isViolated?: true;
   /** Why a search without a violation may have missed states, such as a random choice. */
   readonly unproved?: string | undefined;
   /** Whether every check of the model holds in all its states. */
@@ -246,6 +248,10 @@ function wordsFor(
   return { message: `${wrong}. ${advice}`, details };
 }
 
+export function isViolation({ verdict }: Answer): boolean {
+  return verdict === 'safety' || verdict === 'liveness';
+}
+
 function livenessOf({ verdict, property }: Answer, { question }: CheckTask): Pick<Row, 'liveness'> {
   if (verdict !== 'liveness' || property === undefined) return {};
   const names = question.model?.model.liveness.map(({ name }) => name);
@@ -288,6 +294,7 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
       seconds: 0,
       bounds: subject.bounds,
       audit: answer.search?.audit,
+      ...(isViolation(answer) && { isViolated: true }),
     },
     ...(found && { found: briefText(found) }),
     ...(unproved !== '' && { unproved, found: NO_VIOLATION }),

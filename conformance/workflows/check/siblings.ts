@@ -30,6 +30,7 @@ import {
 } from '../../runner/index-node.ts';
 import { attempt, counted, DEPTH, groupBy } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
+import { isViolation } from './folder-job.ts';
 import type { CheckFlags, CheckTask } from './question.ts';
 import { checkTask } from './task.ts';
 
@@ -55,6 +56,7 @@ export interface Checked {
   readonly spec?: string;
   readonly gaps?: readonly ModelGap[] | undefined;
   readonly evidence?: Evidence | undefined;
+  readonly isViolated?: true;
 }
 
 export interface SiblingSearch
@@ -74,6 +76,8 @@ export interface Siblings {
 interface Sibling {
   readonly model: ConfigModel;
   readonly text: string;
+  /** True if a violation has ended its search. The later states may still take an action. */
+  readonly isViolated: boolean;
 }
 
 /**
@@ -102,8 +106,7 @@ export async function searchSiblings(
   models: readonly Checked[],
   search: SiblingSearch,
 ): Promise<Siblings> {
-  const known = models.flatMap(({ evidence }) => evidence ?? []);
-  const own = coverersOf(known);
+  const own = coverersOf(models.flatMap(({ evidence }) => evidence ?? []));
   const lacking = models.flatMap(({ config, spec, gaps = [] }) =>
     settled(gaps, own)
       .gaps.filter(isOpen)
@@ -111,7 +114,7 @@ export async function searchSiblings(
   );
   const results: Siblings[] = [];
   for (const [folder, some] of groupBy(lacking, ({ config }) => dirname(config)))
-    results.push(await searchFolder(folder, some, known, search));
+    results.push(await searchFolder(folder, some, models, search));
   return {
     evidence: results.flatMap(({ evidence }) => evidence),
     unfinished: results.flatMap(({ unfinished }) => unfinished),
@@ -131,9 +134,10 @@ interface Lack {
 async function searchFolder(
   folder: string,
   all: readonly [Lack, ...Lack[]],
-  known: readonly Evidence[],
+  checked: readonly Checked[],
   search: SiblingSearch,
 ): Promise<Siblings> {
+  const known = checked.flatMap(({ evidence }) => evidence ?? []);
   const distance = extensionDistance(search.cwd);
   const evidence: Evidence[] = [];
   let lacks: readonly Lack[] = all;
@@ -152,7 +156,7 @@ async function searchFolder(
     return searchStart(sibling.model, states, needsProperties, search);
   };
 
-  let waiting = likeliestFirst(siblingsIn(folder, all[0].spec, search), all);
+  let waiting = likeliestFirst(siblingsIn(folder, all[0].spec, checked, search), all);
   for (const { states, models } of ROUNDS) {
     const unfinished: Sibling[] = [];
     let searched = 0;
@@ -160,7 +164,8 @@ async function searchFolder(
       if (!mayHelp(sibling)) continue;
       const isDue = searched++ < models && search.interrupted?.() !== true;
       const found: Searched = isDue ? await searchIn(sibling, states) : { isOver: false };
-      if (!found.isOver) unfinished.push(sibling);
+      if (found.isViolated) unfinished.push({ ...sibling, isViolated: true });
+      else if (!found.isOver) unfinished.push(sibling);
       if (found.evidence === undefined) continue;
 
       evidence.push(asTyped(found.evidence, all[0].spec));
@@ -179,9 +184,15 @@ async function searchFolder(
 function siblingsIn(
   folder: string,
   spec: string,
+  checked: readonly Checked[],
   { cwd, done }: SiblingSearch,
 ): readonly Sibling[] {
-  const checked = new Set(done.map((config) => realPath(cwd, config)));
+  const violated = checked.flatMap(({ config, isViolated }) =>
+    isViolated ? realPath(cwd, config) : [],
+  );
+  const finished = done
+    .map((config) => realPath(cwd, config))
+    .filter((path) => !violated.includes(path));
   const home = dirname(realPath(cwd, spec));
   const spelled = (other: string): string =>
     join(dirname(spec), relative(home, realPath(cwd, other)));
@@ -190,12 +201,13 @@ function siblingsIn(
     .filter((name) => /^[^.].*\.cfg$/i.test(name))
     .sort()
     .map((name) => join(folder, name))
-    .filter((config) => !checked.has(realPath(cwd, config)))
+    .filter((config) => !finished.includes(realPath(cwd, config)))
     .flatMap((config) => attempt(() => modelOf(cwd, config)) ?? [])
     .filter(({ mark }) => mark !== 'skip')
     .map((model) => ({
       model: { ...model, spec: spelled(model.spec) },
       text: readText(cwd, model.config, 'The configuration'),
+      isViolated: violated.includes(realPath(cwd, model.config)),
     }));
 }
 
@@ -206,9 +218,10 @@ function asTyped({ config, covered, accepted }: Evidence, spec: string): Evidenc
 }
 
 /** A model must have the definition, and must list it if it is a property. */
-function mayClose({ model, text }: Sibling, { spec, gap }: Lack, distance: Distance): boolean {
+function mayClose(sibling: Sibling, { spec, gap }: Lack, distance: Distance): boolean {
+  const { model, text, isViolated } = sibling;
   const { name, file } = gap.closing ?? { name: gap.name, file: spec };
-  if (gap.of !== 'untaken' && !text.includes(name)) return false;
+  if (gap.of !== 'untaken' && (isViolated || !text.includes(name))) return false;
   return (
     model.spec === normalize(spec) ||
     [spec, file].some((base) => distance(model.spec, base) < Infinity)
@@ -228,6 +241,7 @@ interface Searched {
   readonly evidence?: Evidence;
   /** Whether a longer search would show nothing more. */
   readonly isOver: boolean;
+  readonly isViolated?: boolean;
 }
 
 /**
@@ -250,7 +264,7 @@ async function searchStart(
     ...flags,
     ...(runs === undefined ? { maxStates } : { runs, depth }),
     config,
-    deadlock: flags.deadlock && expected === expectation,
+    deadlock: flags.deadlock && needsProperties && expected === expectation,
     engine: 'embedded',
     workers: 1,
     seed: 0,
@@ -278,8 +292,9 @@ async function searchStart(
     const found = verdictOf(answer);
     if (found?.verdict === 'holds' && runs !== simulate) return { evidence, isOver: false };
     const isExpected = found !== undefined && wrongVerdict(expected, found) === undefined;
-    if (isExpected) return { evidence, isOver: true };
-    return { ...(found && { evidence: ofActions }), isOver: true };
+    const ending = { isOver: true, isViolated: needsProperties && isViolation(answer) };
+    if (isExpected) return { evidence, ...ending };
+    return { ...(found && { evidence: ofActions }), ...ending };
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     return { isOver: true };

@@ -19,6 +19,7 @@ Spill == x = 3 /\ x' = 0
 Next == Fill \/ Spill
 Low == x < 4
 Small == x < 5
+Empty == x = 0
 Quiet == x = 3 => x > 0`;
 
 const tank = (top: number, more = ''): string =>
@@ -34,6 +35,10 @@ describe('an action that one model does not take', () => {
     [
       'a model with an expected violation takes it',
       tank(5, 'INVARIANT Small \\* expect: violates Small'),
+    ],
+    [
+      'a model takes it only after its expected violation',
+      tank(3, 'INVARIANT Empty \\* expect: violates Empty'),
     ],
     ['a simulated model takes it', tank(3, '\\* expect: holds (simulate 9)')],
     ['a slow model takes it, although the run leaves it out', tank(3, '\\* expect: holds (slow)')],
@@ -56,6 +61,20 @@ describe('an action that one model does not take', () => {
       { verdict: 'incomplete', gaps: [{ name: 'Spill', where: 'Tank.cfg', accepted: false }] },
     ]);
   });
+
+  it.each(['.', 'Tank.cfg'])(
+    'is no gap of %s if it follows a violation in a model that is also searched for a property',
+    async (target) => {
+      folder.write({
+        ...spec('Tank', TANK, tank(1, 'INVARIANT Quiet')),
+        'Tank_other.cfg': tank(3, 'INVARIANTS Empty Quiet \\* expect: violates Empty'),
+      });
+      const { gaps } = JSON.parse((await check(target, '--json')).out);
+      const names = gaps.map(({ name }: { name: string }) => name);
+      expect(names).toContain('Quiet');
+      expect(names).not.toContain('Spill');
+    },
+  );
 
   it('is a gap although another module takes or accepts an action of the same name', async () => {
     writeTanks(tank(2));
@@ -97,7 +116,7 @@ describe('an action that one model does not take', () => {
     folder.write(
       spec(
         'Tank',
-        `${TANK}\nEmpty == x = 0`,
+        TANK,
         tank(3, 'INVARIANT Empty \\* expect: violates Empty'),
       ),
     );
