@@ -190,9 +190,9 @@ function conjunctGap(property: string, { name, x }: Conjunct): UntestedFormula {
 
 /** The gap that a missing witness leaves in a property of which another part was tested. */
 function partialGap(g: Gen, watch: Watch, witness: Witness): UntestedFormula | undefined {
-  const { property, conjunct, choice } = witness;
+  const { kind, property, conjunct, choice } = witness;
   // Where the other alternatives are false, the witness may be the violation itself.
-  if (choice !== undefined && isTested(watch, choice)) return undefined;
+  if (kind !== 'string' && choice !== undefined && isTested(watch, choice)) return undefined;
   return witness.isOfType || isSwitchedOff(g, witness)
     ? undefined
     : conjunctGap(property, conjunct);

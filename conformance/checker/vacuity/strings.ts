@@ -4,9 +4,11 @@
  * a string that no variable can get from the specification.
  */
 import { formatLoc } from '../common/errors.ts';
+import type { Analysis } from '../compile/analysis/analysis.ts';
 import { nativeOf } from '../compile/analysis/forms.ts';
-import type { Expr } from '../semantics/ir.ts';
+import type { Expr, ExprOf } from '../semantics/ir.ts';
 import type { Model } from '../semantics/model.ts';
+import { meaningOf } from '../semantics/unfolding.ts';
 import { nodesOf } from './changes.ts';
 
 /** The built-in operators that compute strings or read them from outside. */
@@ -14,10 +16,12 @@ const MAKES_STRINGS = /^(TLC!ToString|TLC!TLCGet|Json!|CSV!|IOUtils!|SequencesEx
 
 export class Strings {
   private readonly model: Model;
+  private readonly analysis: Analysis;
   private inBehaviour: Vocabulary | undefined;
   private inModule: Vocabulary | undefined;
 
-  constructor(model: Model) {
+  constructor(model: Model, analysis: Analysis) {
+    this.analysis = analysis;
     this.model = model;
   }
 
@@ -38,10 +42,36 @@ export class Strings {
     return places.get(text)?.size === 1 && !mayBeComputed;
   }
 
+  /** The lone strings with which some formulas, or the operators that they call, compare values. */
+  comparedIn(formulas: readonly Expr[]): readonly ExprOf<'str'>[] {
+    return [...nodesOf(formulas)].flatMap((x) => this.comparedAt(x));
+  }
+
+  private comparedAt(x: Expr): readonly ExprOf<'str'>[] {
+    const operands = operandsAt(x);
+    // A constant often names a variant of the model, and a parameter may stand for that constant.
+    const isOfState = (y: Expr): boolean =>
+      !this.analysis.isClosedConstant(y) && !(y.k === 'ref' && y.sym.k === 'param');
+    if (!operands.some(isOfState)) return [];
+    return operands.flatMap((y) => (y.k === 'str' && this.isLone(y.value) ? y : []));
+  }
+
   isInConfiguration(text: string): boolean {
     const { values, heap } = this.model;
     return [...values.values()].some((value) => heap.toText(value).includes(JSON.stringify(text)));
   }
+}
+
+/** The operands of an equation, or an element and the members of the set in which it is sought. */
+function operandsAt(x: Expr): readonly Expr[] {
+  if (x.k !== 'prim') return [];
+  if (x.op === '=' || x.op === '/=') return x.args.map(unfolded);
+  const [element, set] = x.op === '\\in' || x.op === '\\notin' ? x.args.map(unfolded) : [];
+  return element && set?.k === 'setEnum' ? [element, ...set.items.map(unfolded)] : [];
+}
+
+function unfolded(x: Expr): Expr {
+  return meaningOf(x, undefined);
 }
 
 interface Vocabulary {
@@ -64,7 +94,7 @@ function vocabularyOf(formulas: readonly Expr[]): Vocabulary {
   );
   return {
     places,
-    pieces: joined.flatMap((x) => (x.k === 'str' ? x.value : [])),
+    pieces: joined.map(unfolded).flatMap((x) => (x.k === 'str' ? x.value : [])),
     isOpen: nodes.some((x) => MAKES_STRINGS.test(nativeOf(x))),
   };
 }

@@ -128,7 +128,7 @@ export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
     ),
     ...model.liveness.map((formula): Root => ({ ...formula, time: 'initial', isTemporal: true })),
   ];
-  const finder = new Finder(analysis, new Strings(model));
+  const finder = new Finder(analysis, new Strings(model, analysis));
   for (const root of roots) {
     const own = roots
       .filter(({ name }) => name === root.name)
@@ -157,6 +157,8 @@ class Finder implements Witnesses {
   private readonly strings: Strings;
   private visits = 0;
   private first = 0;
+  /** False for most properties, which spares a search of each of their conditions. */
+  private hasLoneString = false;
 
   constructor(analysis: Analysis, strings: Strings) {
     this.analysis = analysis;
@@ -166,6 +168,7 @@ class Finder implements Witnesses {
   property({ name, x, time, subscript, isTemporal = false }: Root, path: string): void {
     this.visits = 0;
     this.first = this.all.length;
+    this.hasLoneString = this.strings.comparedIn([x]).length > 0;
     const outside = {
       subscript,
       scope: undefined,
@@ -232,10 +235,15 @@ class Finder implements Witnesses {
     if (x.op === '~') return this.visit(a, { ...at, isNegated: !at.isNegated });
     if (x.op === '/\\' || x.op === '\\/') return this.chain(x, at);
     if (x.op === '[]' || x.op === '<>') return this.visit(a, later(at));
-    if (x.op === (at.isNegated ? '=' : '/=')) return this.inequality(x, at);
-    if (b === undefined || at.isNegated) return;
-    if (x.op === '=>') this.visit(b, this.premise('=>', a, at));
-    if (x.op === '~>') this.visit(b, later(this.premise('~>', a, later(at))));
+    if (b !== undefined && !at.isNegated && (x.op === '=>' || x.op === '~>')) {
+      const when = x.op === '~>' ? later : (place: Place): Place => place;
+      const conclusion = when(this.premise(x.op, a, when(at)));
+      this.conditions([a], conclusion);
+      return this.visit(b, conclusion);
+    }
+    if (x.op === (at.isNegated ? '=' : '/=')) this.inequality(x, at);
+    // Without a negation, a misspelt element only makes the property stronger.
+    this.conditions(x.op === (at.isNegated ? '\\in' : '\\notin') ? [x] : x.args, at);
   }
 
   /** An operand is only evaluated if the earlier ones have not decided the result. */
@@ -279,10 +287,30 @@ class Finder implements Witnesses {
     at.operands.push({ kind: 'other', property, outer, operands: [] });
   }
 
+  /**
+   * A misspelt string may disable a part of a condition, such as an arm of an IF or one element of
+   * a set, while the rest is still tested. So the text alone decides.
+   */
+  private conditions(formulas: readonly Expr[], at: Place): void {
+    if (!this.hasLoneString) return;
+    const outside: Place = {
+      ...at,
+      time: 'initial',
+      subscript: undefined,
+      frames: [],
+      implied: [],
+    };
+    for (const text of this.strings.comparedIn(formulas)) {
+      const isAbsent = !this.strings.isInConfiguration(text.value);
+      this.add('string', text, { k: 'bool', value: isAbsent, loc: text.loc }, outside);
+    }
+  }
+
   private arms(arms: ExprOf<'case'>['arms'], other: Expr | undefined, at: Place): void {
     let rest = at;
     const values = [...arms.map(({ value }) => value), other ?? []].flat();
     for (const [i, { guard, value }] of arms.entries()) {
+      this.conditions([guard], rest);
       this.visit(value, this.inConjunct(values, i, this.branch(rest, guard)));
       rest = this.branch(rest, not(guard));
     }
@@ -304,6 +332,10 @@ class Finder implements Witnesses {
       const absent: Expr = { ...x, q: 'A', bounds: [bound], body: never(x) };
       return this.add('set', meaningOf(bound.set, at.scope), absent, place, isOfType);
     });
+    this.conditions(
+      x.bounds.map(({ set }) => set),
+      inside(place, sets),
+    );
     this.visit(x.body, { ...inside(place, sets), frames });
   }
 

@@ -152,6 +152,26 @@ describe('the gaps of a property', () => {
 
   it.each(
     cases(String.raw`
+      TypeOK /\ (IF phase = "runing" THEN tries < 9 ELSE ~failed) -- P.2
+      TypeOK /\ (CASE phase = "runing" -> tries < 9 [] OTHER -> ~failed) -- P.2
+      TypeOK /\ (phase \in {"new", "runing"} => ~failed) -- P.2
+      TypeOK /\ (phase = "new" \/ phase = "runing" => ~failed) -- P.2
+      TypeOK /\ (tries > 0 => phase \notin {"new", "runing"}) -- P.2
+      TypeOK /\ (tries = 0 \/ ~(phase \in {"new", "runing"})) -- P.2
+      TypeOK /\ {n \in 0..2 : phase = "runing" /\ n > tries} = {} -- P.2
+      TypeOK /\ \A n \in {m \in 0..2 : phase \in {"new", "runing"}} : n + tries < 9 -- P.2
+      TypeOK /\ (phase = "runing" => failed) -- P.2
+      TypeOK /\ (phase \in {"new", "running"} => ~failed)
+      TypeOK /\ (tries > 0 => phase \in {"running", "done", "paused"})
+      TypeOK /\ (IF "strict" \in Labels THEN tries < 9 ELSE ~failed)
+      TypeOK /\ (IF ToString(Top) = "none" THEN tries < 9 ELSE ~failed)
+    `),
+  )('a misspelt string disables a part of a condition: %s', (formula, expected) =>
+    expect(gaps(formula)).toEqual(expected),
+  );
+
+  it.each(
+    cases(String.raw`
       [][phase = "done" => phase' = "done"]_phase
       [][phase = "done" => (tries = 2 => UNCHANGED tries)]_vars
       \A n \in 1..2 : [][phase = "done" /\ tries = n => tries' = n]_tries
