@@ -176,7 +176,7 @@ function otherSteps(sides: Inferring, from: Pair<unknown>, successor: Taken): re
 
   const text = steps.map(({ label }) => sides.labelText(label)).join('; ');
   return [
-    `this has the effect of ${text}. If the event is meant to do that in this state, its entry in \`steps\` must say so`,
+    `this has the effect of ${text}. If the event is meant to do that, always or in this state, its entry in \`steps\` must say so`,
   ];
 }
 

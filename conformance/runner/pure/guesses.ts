@@ -170,7 +170,7 @@ export function likeliestEvent(
     const isForeign = !isUsual && otherTakers.has(facts.kind);
     const isRelated = isOfNode(sides, label, input) ? 1 : 0;
     if (effect === 'last')
-      return (isUsual && !experience.asked.has(sides.nameOf(label)) ? 9 : 2.5) + isRelated;
+      return (isUsual && !experience.asked.has(sides.nameOf(label)) ? 9 : 2) + isRelated;
     return (
       isRelated +
       8 * Number(isCall) +

@@ -165,7 +165,10 @@ export class Proposals {
 
     const { text, used, left, doubts } = best.step();
     const others = new Set(effects.filter((one) => !one.includes(best.action.name)).flat());
-    const also = `the code ${best.count > 0 ? 'also takes' : 'takes'} ${listOf([...others])}; if it should, choose the step by the state`;
+    const also =
+      best.count > 0
+        ? `the code also takes ${listOf([...others])}; if it should, choose the step by the state`
+        : `the code takes only ${listOf([...others])}; if it should, name that step instead`;
     const isByEffect = alike.length === 0 && seen.some(({ named }) => named === undefined);
     const twins = this.twinsOf(best.action);
     return {

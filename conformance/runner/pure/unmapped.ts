@@ -158,12 +158,13 @@ function unnamedGap(
 ): Unchecked {
   const { role, steps } = owner;
   const of = role === undefined ? '' : ` of ${role}`;
+  const hasEntry = typeof steps === 'object' && Object.hasOwn(steps, name);
   const events = name === UNTAGGED ? 'each event without a `type`' : `the event ${name}`;
   return {
     of: 'unnamed',
     name: role === undefined ? name : `${role}.${name}`,
     text: hasUnnamed
-      ? `${events}${of}, which has no entry in \`steps\``
+      ? `${events}${of}, ${hasEntry ? 'whose entry in `steps` gives undefined' : 'which has no entry in `steps`'}`
       : `the field ${listOf(fields)}${of}, which \`steps\` maps to no parameter`,
     entry: {
       role,

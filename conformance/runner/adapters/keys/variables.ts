@@ -76,7 +76,7 @@ export function hiddenGap(name: string): Unchecked {
   return {
     of: 'hidden',
     name,
-    text: `the states that differ only in the variable ${name}, because the default key cannot see it change. Write a \`key\` that covers it, or move it to a field of what \`create\` returns`,
+    text: `the states that differ only in the variable ${name}, because the default key cannot see it change. Move it to a field of what \`create\` returns, or write a \`key\` that covers it and give it its first value in \`create\``,
   };
 }
 

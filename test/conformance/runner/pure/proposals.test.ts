@@ -109,7 +109,7 @@ Next == \\E v \\in {"yes", "no"} : Say(v)`,
 test('a name counts for more than the effect, so swapped events fail', async () => {
   const make: Make = (isLock, id) => ({ type: isLock ? 'LOCK_ACQUIRE' : 'lock/release', id });
   const { lines, label } = await followed(reducer(make, (s, isLock, c) => right(s, !isLock, c)));
-  expect(lines).toContain("[{ type: 'Acquire', c: e.id }], // the code takes Release");
+  expect(lines).toContain("[{ type: 'Acquire', c: e.id }], // the code takes only Release");
   expect(label).toBe('DIVERGENT');
 });
 
@@ -235,4 +235,16 @@ Next == Put \/ \E j \in q : Take(j)`,
   expect(lines).toContain("in: (e) => [{ type: 'Put', job: e.id }],");
   expect(lines).toContain("out: (e) => [{ type: 'Take', j: e.id }],");
   expect(label).toBe('IDENTICAL');
+});
+
+test('an entry that gives undefined is not called missing', async () => {
+  const options = reducer((isLock, id) => ({ type: isLock ? 'in' : 'out', id }));
+  const steps = {
+    in: ({ id }: { id: string }) => [{ type: 'Acquire', c: id }],
+    out: () => undefined,
+  };
+  const { result } = await check(folder, { ...options, steps });
+  expect(result.gaps?.map(({ text }) => text)).toEqual([
+    'the event out, whose entry in `steps` gives undefined',
+  ]);
 });
