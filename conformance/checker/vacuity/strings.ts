@@ -94,7 +94,9 @@ function vocabularyOf(formulas: readonly Expr[]): Vocabulary {
   );
   return {
     places,
-    pieces: joined.map(unfolded).flatMap((x) => (x.k === 'str' ? x.value : [])),
+    pieces: joined
+      .flatMap((x) => (x.k === 'opArg' ? [] : unfolded(x)))
+      .flatMap((x) => (x.k === 'str' ? x.value : [])),
     isOpen: nodes.some((x) => MAKES_STRINGS.test(nativeOf(x))),
   };
 }
