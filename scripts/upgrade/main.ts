@@ -1,6 +1,6 @@
 /**
  * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is
- * lost: `npm run upgrade-check -- --from CLONE`, where CLONE is a built clone of release 0.5.0 or
+ * lost: `npm run upgrade-check -- --from CLONE`, where CLONE is a built clone of release 0.6.0 or
  * later. Runs take turns among the protocols; the seed decides the order, the signals and the
  * leaders. The clusters run the store, or with `--library` a program that uses `replicate`. With
  * odd seeds, that program also changes its codec.

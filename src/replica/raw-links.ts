@@ -70,7 +70,7 @@ export class RawLinks {
   receive(from: string, body: Body): void {
     if (body.kind === 'protocol' && body.takesSignals !== true)
       throw new TypeError(
-        `${from} runs Lockstep 0.3.0 or earlier, or the transport has changed the body of its message: upgrade every server to 0.5.0 before you install a later release`,
+        `${from} runs Lockstep 0.3.0 or earlier, or the transport has changed the body of its message: upgrade every server to 0.6.0 before you install a later release`,
       );
     const bodies =
       body.kind === 'protocol' && isSignal(body.m)

@@ -11,17 +11,6 @@ import { RedisClient } from './redis-client.ts';
 /** `shut` holds back a link's data, and `slow` delays it by that many milliseconds. */
 export type Condition = 'open' | 'shut' | { readonly slow: number };
 
-const helpOf: Map<string, string> = new Map();
-
-/** Release 0.5.0, from which upgrades start, bootstraps a cluster unasked and lacks the option. */
-function bootstrapFlags(program: string): readonly string[] {
-  const help =
-    helpOf.get(program) ??
-    spawnSync(process.execPath, [program, 'node', '--help'], { encoding: 'utf8' }).stdout;
-  helpOf.set(program, help);
-  return help.includes(' --bootstrap') ? ['--bootstrap'] : [];
-}
-
 /** A one-way link. Each server sends on its own outgoing connections. */
 class Link {
   private readonly server: Server;
@@ -257,7 +246,7 @@ export class Cluster {
     ];
     const times = ['--heartbeat', String(ELECTION / 10), '--election', String(ELECTION)];
     const trace = traces ? ['--trace', this.traceOf(name)] : [];
-    const first = this.started.has(name) ? [] : bootstrapFlags(program);
+    const first = this.started.has(name) ? [] : ['--bootstrap'];
     this.started.add(name);
     const { node, command } = this.options.args(server);
     const args = [

@@ -91,7 +91,7 @@ export class Router<V, O, R> {
   /** Routes a message to its handler. */
   private take(from: string, message: PeerMessage): void {
     const { groups, firstGroup, versions, reports, rollbacks, control, dates } = this.server;
-    if (isDated(message)) dates.heard(from, message.date);
+    if (message.date !== undefined) dates.heard(from, message.date);
     const isCensus = versions?.heard(from, message) === true;
     const isChecksums = firstGroup.checksums?.disputes.heard(from, message) === true;
     if (rollbacks.heard(from, message) || isCensus || isChecksums || reports.heard(from, message))

@@ -8,7 +8,7 @@ function firstMessageTo(to: string): Message {
   return [...sendNow, ...sendAfterWrite][0] ?? expect.fail('no message was sent');
 }
 
-it('a raw node marks its messages, because release 0.5.0 sends receipts only after that mark', () => {
+it('a raw node marks its messages, because release 0.6.0 refuses a message without that mark', () => {
   expect(firstMessageTo('b').body).toMatchObject({ kind: 'protocol', takesSignals: true });
 });
 
@@ -16,6 +16,6 @@ it('a raw node refuses a message of 0.3.0, and names the release to upgrade thro
   const receiver = createRawNode({ name: 'b', members: ['a', 'b'] });
   const earlier = JSON.stringify(firstMessageTo('b')).replace(',"takesSignals":true', '');
   expect(() => receiver.receive(JSON.parse(earlier))).toThrow(
-    /^a runs Lockstep 0\.3\.0 or earlier.* upgrade every server to 0\.5\.0/,
+    /^a runs Lockstep 0\.3\.0 or earlier.* upgrade every server to 0\.6\.0/,
   );
 });

@@ -56,14 +56,14 @@ export interface Identity {
 }
 
 /**
- * Release 0.5.0 rejects new fields, but must open the data directory if an upgrade is rolled back.
+ * Release 0.6.0 rejects new fields, but must open the data directory if an upgrade is rolled back.
  * So the file stores the later fields in `peers`, under keys with a comma, which no name contains.
  */
 const CLUSTER_ID = ',cluster-id';
 const REPLACED = ',replaced,';
 
 /** Separates the data directory ids in a stored `peers` from the other fields. */
-export function unpackPeers(
+function unpackPeers(
   stored: Readonly<Record<string, string>>,
 ): Pick<Identity, 'peers' | 'clusterId' | 'replaced'> {
   const { [CLUSTER_ID]: clusterId, ...others } = stored;
@@ -113,8 +113,8 @@ export function writeDurably(directory: string, file: string, text: string): voi
 }
 
 /**
- * Encodes a checksum of the JSON as spaces and tabs, to be appended to it. Release 0.5.0 would
- * reject a new field, and would keep an outdated checksum in `peers` when it rewrites the file.
+ * Encodes a checksum of the JSON as spaces and tabs, to be appended to it. Release 0.6.0 expects
+ * it there, and would reject a new field.
  */
 function sealOf(text: string): string {
   return crc32(text).toString(2).padStart(32, '0').replaceAll('0', ' ').replaceAll('1', '\t');

@@ -2,13 +2,7 @@ import { read } from '../../../core/index.ts';
 import { whyNoName } from '../../../replica/names.ts';
 import { addressOf } from '../contract/options.ts';
 import type { IdentityStore } from '../disk/data-directory.ts';
-import {
-  type Listed,
-  readAddresses,
-  SECOND_CLUSTER,
-  StoreError,
-  unpackPeers,
-} from '../disk/identity.ts';
+import { type Listed, readAddresses, SECOND_CLUSTER, StoreError } from '../disk/identity.ts';
 import { FrameError } from '../tcp/frames.ts';
 import type { Expected, Visitor } from '../tcp/handshake.ts';
 import type { Peers } from '../tcp/peers.ts';
@@ -171,12 +165,7 @@ export class Directory {
    * Returns a refusal if the visitor may not connect. An open directory lets unknown servers
    * connect, because their directory may show that they are members.
    */
-  meet({
-    name,
-    store: folder,
-    joined,
-    clusterId,
-  }: Omit<Visitor, 'showsFlowControl'>): string | undefined {
+  meet({ name, store: folder, joined, clusterId }: Visitor): string | undefined {
     const { identity } = this.store;
     if (this.addressOf(name) === undefined && !this.isOpen)
       return `${identity.name} was not told of ${name}`;
@@ -238,9 +227,8 @@ export class Directory {
       throw new FrameError('what is no directory');
     const visit = this.visits.get(from);
     if (visit === undefined) return;
-    const stored = unpackPeers(folders);
-    const clusterId = read.name(read.peek(data, 'clusterId')) ?? stored.clusterId;
-    const roster = { name: from, clusterId, folders: { ...stored.peers, [from]: visit.folder } };
+    const clusterId = read.name(read.peek(data, 'clusterId'));
+    const roster = { name: from, clusterId, folders: { ...folders, [from]: visit.folder } };
     const received = { roster, addresses, edits: readTable(read.peek(data, 'edits')) ?? {} };
     // A first start that fails must not tie the data directory to the cluster of a visitor.
     if (this.users === undefined) visit.early = received;

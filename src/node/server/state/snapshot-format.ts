@@ -12,8 +12,8 @@ import { type Application, type Loader, UnreadableError } from '../contract/appl
  *     ["other key","value",...]
  *     [["x",1700000000001,4,7,7,{"type":"set",...}],...]               the entries applied since, one batch per snapshot
  *
- * Servers only read this form. It occurs in stored data, and release 0.5.0 sends it until it has
- * heard from every member.
+ * Servers only read this form. It occurs in stored data, which a leader may send before it has
+ * replaced that snapshot with chunks.
  *
  * In chunks (see `Manifest`), a base has the same head and pieces, one per line, but its head does
  * not count the pieces.

@@ -22,9 +22,8 @@ import {
  *
  * The format of a refusal, and the field `lockstep` of a hello, must stay the same in all versions.
  *
- * A server works only with servers that have flow control, which came with release 0.4.0. Their
- * welcome says so. The hellos of 0.2.1 to 0.5.0 look alike, so `Peers` judges such a dialer by the
- * welcome that it sends on the opposite connection.
+ * A server works beside release 0.6.0. The hellos of earlier releases lack the field `flowControl`,
+ * so they are refused, and none of their messages is handled.
  */
 
 /** The version of the wire protocol between servers. */
@@ -72,8 +71,6 @@ export interface Visitor {
   readonly joined: boolean;
   /** See `Party.clusterId`. */
   readonly clusterId: string;
-  /** Whether its hello shows that it has flow control. The hello of 0.5.0 does not. */
-  readonly showsFlowControl: boolean;
 }
 
 interface Say {
@@ -96,7 +93,6 @@ type Accepted =
 export type Dialed =
   | Say
   | { readonly type: 'met'; readonly session: Session }
-  | { readonly type: 'outdated'; readonly why: string }
   | { readonly type: 'refused'; readonly why: string };
 
 const { flag, index, name, peek, record, text } = read;
@@ -115,11 +111,6 @@ function parse(body: Buffer): unknown {
   const data = parsed(body.toString());
   if (data === undefined) throw new FrameError('what is no hello');
   return data;
-}
-
-/** The refusal of a server whose release is too old. */
-export function outdatedRelease(name: string, self: string): string {
-  return `${name} runs Lockstep 0.3.0 or earlier, which is too old for ${self}: upgrade every server to 0.5.0 before you install a later release`;
 }
 
 function refuse(why: string): Accepted {
@@ -186,7 +177,10 @@ export class Acceptor {
     const { from, to, store, joined, keyed, agreed } = hello;
     if (to !== self) return refuse(`this is ${self}, not ${to}`);
     const clusterId = text(peek(said, 'clusterId'));
-    if (clusterId === undefined) return refuse(outdatedRelease(from, self));
+    if (clusterId === undefined || peek(said, 'flowControl') !== true)
+      return refuse(
+        `${from} runs Lockstep 0.5.0 or earlier, which is too old for ${self}: upgrade every server to 0.6.0 before you install a later release`,
+      );
     if (keyed && key === undefined) return refuse(`${from} has a key, and ${self} has none`);
     if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);
     this.difference = difference(from, agreed, this.party);
@@ -197,8 +191,7 @@ export class Acceptor {
     if (this.difference !== undefined && this.expected === undefined)
       return refuse(this.difference);
     this.hello = body;
-    const showsFlowControl = peek(said, 'flowControl') === true;
-    this.visitor = { name: from, store, joined, clusterId, showsFlowControl };
+    this.visitor = { name: from, store, joined, clusterId };
     const shown =
       key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
     return { type: 'say', text: JSON.stringify({ nonce: this.nonce.toString('hex'), ...shown }) };
@@ -215,8 +208,8 @@ export class Acceptor {
       this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
     const why = this.difference ?? this.meet(visitor);
     if (why !== undefined) return refuse(why);
-    // Release 0.5.0 sends its directory only if the welcome asks for it.
-    const welcome = JSON.stringify({ welcome: true, wantsDirectory: true, flowControl: true });
+    // Release 0.6.0 refuses a welcome without `flowControl`.
+    const welcome = JSON.stringify({ welcome: true, flowControl: true });
     return {
       type: 'met',
       text: welcome,
@@ -261,8 +254,6 @@ export class Dialer {
     const hello = Buffer.from(this.hello);
     if (this.nonce !== undefined) {
       if (flag(peek(said, 'welcome')) !== true) throw new FrameError('what is no welcome');
-      if (peek(said, 'flowControl') !== true)
-        return { type: 'outdated', why: outdatedRelease(this.to, this.party.self) };
       return { type: 'met', session: sessionOf(key, 'dialer', [hello, this.nonce]) };
     }
     this.nonce = Buffer.from(text(peek(said, 'nonce')) ?? '', 'hex');

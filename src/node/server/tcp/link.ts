@@ -33,10 +33,7 @@ export interface LinkOptions {
   readonly tls: SecureContext | undefined;
   /** The handshake has succeeded. */
   met(): void;
-  /**
-   * The peer has refused this server, has failed to authenticate, or is outdated. The link will
-   * retry.
-   */
+  /** The peer has refused this server, or has failed to authenticate. The link will retry. */
   refused(why: string): void;
   /** A connection has ended because something was wrong with it. */
   broken(why: string): void;
@@ -44,8 +41,6 @@ export interface LinkOptions {
 
 /** The outgoing connection to one other server. It reconnects when it breaks. */
 export class Link {
-  /** Whether the latest attempt to connect has found a release that is too old. */
-  isOutdated = false;
   private readonly options: LinkOptions;
   private connection: Connection | undefined;
   private isMet = false;
@@ -101,17 +96,11 @@ export class Link {
     const { party, to } = this.options;
     const dialer = new Dialer(party, to);
     const socket = this.socket();
-    let last: Dialed | undefined;
     const connection = new Connection(socket, {
       frame: (body) => {
-        if (this.isMet) return;
-        last = dialer.take(body);
-        this.answer(connection, last);
+        if (!this.isMet) this.answer(connection, dialer.take(body));
       },
-      closed: (reason) => {
-        this.isOutdated = last?.type === 'outdated';
-        this.closed(reason);
-      },
+      closed: (reason) => this.closed(reason),
     });
     this.connection = connection;
     this.timer = setTimeout(() => connection.end(), TIMES.handshake);
@@ -130,7 +119,6 @@ export class Link {
   }
 
   private answer(connection: Connection, next: Dialed): void {
-    if (next.type !== 'say') this.isOutdated = next.type === 'outdated';
     switch (next.type) {
       case 'say':
         return connection.send(next.text);
@@ -140,7 +128,6 @@ export class Link {
         this.isMet = true;
         this.pause = TIMES.firstPause;
         return this.options.met();
-      case 'outdated':
       case 'refused':
         this.pause = TIMES.lastPause;
         connection.end();

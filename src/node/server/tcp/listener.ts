@@ -18,7 +18,7 @@ export interface ListenerOptions {
   /** A server has completed the handshake. */
   met(name: string): void;
   /** Handles a frame from a server that has joined. @throws FrameError if it is invalid */
-  receive(from: Visitor, body: Buffer): void;
+  receive(from: string, body: Buffer): void;
   /** Reports a refused or broken connection. `who` is a name or an address. */
   broken(who: string, why: string): void;
 }
@@ -78,11 +78,6 @@ export class Listener {
     }
   }
 
-  /** Closes the connection that this server has opened, if there is one. */
-  disconnect(name: string): void {
-    this.known.get(name)?.end();
-  }
-
   async close(): Promise<void> {
     const closed = new Promise((resolve) => this.server.close(resolve));
     for (const socket of this.sockets) socket.destroy();
@@ -109,7 +104,7 @@ export class Listener {
     let visitor: Visitor | undefined;
     const connection = new Connection(socket, {
       frame: (body) => {
-        if (visitor?.joined === true) return receive(visitor, body);
+        if (visitor?.joined === true) return receive(visitor.name, body);
         if (visitor !== undefined) return;
         const next = acceptor.take(body);
         switch (next.type) {
@@ -135,7 +130,7 @@ export class Listener {
 
   private know(socket: Socket, name: string, connection: Connection): void {
     this.unidentified.delete(connectionKey(socket));
-    this.disconnect(name);
+    this.known.get(name)?.end();
     this.known.set(name, connection);
     this.options.met(name);
   }

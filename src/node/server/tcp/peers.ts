@@ -2,7 +2,7 @@ import { createSecureContext } from 'node:tls';
 import { decodeWireItems, type WireItem } from '../world/envelope.ts';
 import { framesOf, frameTextOf, parseFrameText } from './frame-text.ts';
 import { FrameError } from './frames.ts';
-import { outdatedRelease, type Party, type Visitor } from './handshake.ts';
+import type { Party } from './handshake.ts';
 import { type Address, Link, TIMES } from './link.ts';
 import { Listener, type ListenerOptions } from './listener.ts';
 
@@ -56,7 +56,6 @@ export class Peers {
     this.options = options;
     this.listener = new Listener({
       ...options,
-      meet: (visitor) => this.whyOutdated(visitor) ?? options.meet(visitor),
       met: (name) => this.links.get(name)?.hurry(),
       receive: (from, body) => this.take(from, parseFrameText(body.toString())),
     });
@@ -135,24 +134,12 @@ export class Peers {
     await this.listener.close();
   }
 
-  private whyOutdated({ name, showsFlowControl }: Visitor): string | undefined {
-    return !showsFlowControl && this.links.get(name)?.isOutdated === true
-      ? outdatedRelease(name, this.options.party.self)
-      : undefined;
-  }
-
-  /**
-   * If a hello leaves the release in doubt, messages count only while the opposite link is up,
-   * because that link has checked the release. No answer could be sent without it anyway. The
-   * directory always counts, because it may contain the address that the link needs.
-   * @throws FrameError
-   */
-  private take({ name, showsFlowControl }: Visitor, data: unknown): void {
+  /** @throws FrameError */
+  private take(from: string, data: unknown): void {
     const { directory, receive } = this.options;
     const items = decodeWireItems(data);
-    if (items !== undefined) {
-      if (showsFlowControl || this.isThere(name)) receive(name, items);
-    } else if (typeof data === 'object' && !Array.isArray(data)) directory.merge(name, data);
+    if (items !== undefined) receive(from, items);
+    else if (typeof data === 'object' && !Array.isArray(data)) directory.merge(from, data);
     else throw new FrameError('what no server sends');
   }
 
@@ -177,18 +164,13 @@ export class Peers {
         this.inform(to);
         told.met();
       };
-      const refused = (why: string): void => {
-        // The peer then dials again, and is told the reason.
-        if (link.isOutdated) this.listener.disconnect(to);
-        told.refused(to, why);
-      };
       const link = new Link({
         party,
         to,
         address,
         tls: secure,
         met,
-        refused,
+        refused: (why) => told.refused(to, why),
         broken: (why) => broken(to, why),
       });
       this.links.get(to)?.close();

@@ -7,8 +7,7 @@ import type { World } from '../world/world.ts';
  */
 
 interface Reading {
-  /** `undefined` for a server of release 0.5.0, which does not tell its date. */
-  readonly offset: number | undefined;
+  readonly offset: number;
   /** When the message arrived, by `World.now`. */
   readonly at: number;
 }
@@ -33,18 +32,14 @@ export class Dates {
   }
 
   /** A message's delay makes its sender's clock seem behind, but never ahead. */
-  heard(from: string, date: number | undefined): void {
+  heard(from: string, date: number): void {
     const at = this.world.now();
-    this.readings.set(from, { offset: date === undefined ? undefined : date - at, at });
+    this.readings.set(from, { offset: date - at, at });
   }
 
-  /**
-   * The offset of another server's clock, or `undefined` if it is unknown.
-   * @param own the offset of this server's clock
-   */
-  offsetOf(server: string, own: number, now: number): number | undefined {
+  /** The offset of another server's clock, or `undefined` if it is unknown. */
+  offsetOf(server: string, now: number): number | undefined {
     const reading = this.readings.get(server);
-    // Without this trust, a cluster could take no write during a rolling upgrade.
-    return reading === undefined || now - reading.at > KEPT ? undefined : (reading.offset ?? own);
+    return reading === undefined || now - reading.at > KEPT ? undefined : reading.offset;
   }
 }

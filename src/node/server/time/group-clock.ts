@@ -59,7 +59,7 @@ export class GroupClock {
     const voters = this.p.voters();
     const majority = Math.floor(voters.length / 2) + 1;
     const known = voters
-      .map((name) => (name === self ? own : dates.offsetOf(name, own, now)))
+      .map((name) => (name === self ? own : dates.offsetOf(name, now)))
       .filter((offset) => offset !== undefined)
       .sort((a, b) => a - b);
     // A majority's clocks are at or after `earliest`, and at or before `latest`. Both are the

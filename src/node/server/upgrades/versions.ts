@@ -79,7 +79,7 @@ export class Versions<V, O> {
     // An application without log formats announces none.
     const [latest, enabled] = message.formats ?? [1, 1];
     this.enable(enabled);
-    this.supported.set(from, read.index(message.supports) ?? latest);
+    this.supported.set(from, latest);
     this.unheard.delete(from);
     return this.census.heard(from, message);
   }
@@ -88,12 +88,8 @@ export class Versions<V, O> {
    * The latest format that this server knows and the one that it has enabled. Every message
    * carries them.
    */
-  get announcement(): Pick<PeerMessage, 'formats' | 'supports'> {
-    const { latest } = this.p.formats;
-    return {
-      formats: [latest, this.enabled],
-      ...(this.enabled < latest && { supports: latest }),
-    };
+  get announcement(): Pick<PeerMessage, 'formats'> {
+    return { formats: [this.p.formats.latest, this.enabled] };
   }
 
   /**

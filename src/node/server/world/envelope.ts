@@ -68,8 +68,6 @@ export interface RefusalEnvelope {
   readonly report?: unknown;
   readonly greeting?: unknown;
   readonly digests?: unknown;
-  /** Without it, release 0.5.0 answers `digests` with full checksums only, which are slow. */
-  readonly knowsQuick?: unknown;
   readonly census?: unknown;
 }
 
@@ -84,11 +82,6 @@ export interface Announcement {
   readonly date?: number;
   /** The sender's log formats. */
   readonly formats?: readonly [supported: number, enabled: number];
-  /**
-   * Replaces the supported format during an upgrade. Release 0.5.0 may announce less than it
-   * supports in `formats`, and delays a change of codecs until every member sends this field.
-   */
-  readonly supports?: unknown;
 }
 
 export type Envelope = (

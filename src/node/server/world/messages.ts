@@ -71,10 +71,7 @@ export function toEnvelope(message: PeerMessage): Envelope {
     case 'removed':
     case 'deaf':
       return { ...message, kind: 'refusal', client: '', [message.kind]: true };
-    case 'digests': {
-      const { kind: _, ...fields } = message;
-      return { ...FOR_NO_GROUP, ...fields, knowsQuick: true };
-    }
+    case 'digests':
     case 'report':
     case 'greeting':
     case 'census': {
@@ -89,7 +86,7 @@ export function toEnvelope(message: PeerMessage): Envelope {
 export function toMessage(envelope: Envelope): PeerMessage {
   if (envelope.kind !== 'refusal') return envelope;
 
-  const { removed, deaf, report, greeting, digests, knowsQuick: _, census, ...refusal } = envelope;
+  const { removed, deaf, report, greeting, digests, census, ...refusal } = envelope;
   const { kind: _kind, group, client: _client, leader: _leader, ...announcement } = refusal;
   if (removed === true) return { ...announcement, kind: 'removed', group };
   if (deaf === true) return { ...announcement, kind: 'deaf', group };

@@ -6,7 +6,7 @@ import {
   toMessage,
 } from '../../../../src/node/server/world/messages.ts';
 
-const ANNOUNCEMENT = { stamp: [7, 3], formats: [2, 2], supports: 3 };
+const ANNOUNCEMENT = { stamp: [7, 3], formats: [2, 2] };
 
 // The right column is what released servers send and read, so it must never change.
 const FORMS: [PeerMessage, string][] = [
@@ -23,7 +23,7 @@ const FORMS: [PeerMessage, string][] = [
   ],
   [
     { kind: 'digests', digests: [1] },
-    '{"kind":"refusal","group":1000000,"client":"","digests":[1],"knowsQuick":true}',
+    '{"kind":"refusal","group":1000000,"client":"","digests":[1]}',
   ],
   [
     { kind: 'census', census: 'question' },
@@ -32,7 +32,7 @@ const FORMS: [PeerMessage, string][] = [
 ];
 
 describe('messages that travel as refusals', () => {
-  it.each(FORMS)('%j is sent in the form that release 0.5.0 reads', (message, text) => {
+  it.each(FORMS)('%j is sent in the form that release 0.6.0 reads', (message, text) => {
     expect(JSON.stringify(toEnvelope(message))).toBe(text);
   });
 

@@ -221,7 +221,7 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     c.catchUp(away);
   });
 
-  it('a follower loads a whole snapshot, as 0.5.0 may send it, and replaces it with chunks', () => {
+  it('a follower loads a whole snapshot, as a leader with old data may send it, and replaces it with chunks', () => {
     const c = clusterOf(protocol);
     const away = c.start();
     c.write(60);

@@ -100,12 +100,6 @@ describe('with several voters', () => {
     expect(errorAfter(PATIENCE + 1, { a: YEAR, b: 0 })).toBe(0);
   });
 
-  it('a server of release 0.5.0, which tells no date, does not keep a leader from writing', () => {
-    const { errorAfter, dates } = clockAmong('abc');
-    dates.heard('b', undefined);
-    expect(errorAfter(0)).toBe(0);
-  });
-
   it('a wrong clock is reported once the difference has lasted, and until it ends', () => {
     const { errorAfter, clock } = clockAmong('abc');
     errorAfter(0, { a: YEAR, b: 0, c: 0 });

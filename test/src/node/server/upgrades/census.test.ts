@@ -113,15 +113,6 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   });
 });
 
-it('a server that awaits a format announces it in `supports`, where 0.5.0 looks for it', () => {
-  const upgrade = new Upgrade('raft');
-  upgrade.start(3, 'n1');
-  const receive = vi.spyOn(upgrade.cluster.servers.get('n2') ?? expect.fail(), 'receive');
-  upgrade.cluster.run(500);
-  const [, envelopes] = receive.mock.calls.find(([from]) => from === 'n1') ?? [];
-  expect(envelopes?.[0]).toMatchObject({ formats: [3, 1], supports: 3 });
-});
-
 it.each([
   ['confirms the format that its members had when the read began', undefined, 1, 2],
   ['confirms nothing during a change of members', 'a change is open', 1, 0],
