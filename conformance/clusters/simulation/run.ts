@@ -32,6 +32,7 @@ import {
 } from './cluster.ts';
 import { Deployment } from './deployment.ts';
 import { EmptyDirectories } from './empty-directories.ts';
+import { LateRestart } from './late-restart.ts';
 import { LeaderFaults } from './leaders.ts';
 import { librarySubject, Members } from './members.ts';
 import { hasSuddenFaults, type Mix, mixOf } from './mix.ts';
@@ -413,7 +414,7 @@ class Run implements Driver {
     if (slowLinks !== undefined) {
       await this.judgeSlowLinks(slowLinks);
       if (this.cluster.mix.hasSlowMachine) await this.judgeSlowMachine(slowLinks);
-    }
+    } else await this.judgeLateRestart();
     workload.end();
     await this.wait('clients wait', () => workload.waiting === 0);
     // The target is fixed, because the renewals of short sessions keep the log growing.
@@ -425,6 +426,25 @@ class Run implements Driver {
     workload.readAll();
     await this.wait('clients wait for reads', () => workload.waiting === 0);
     for (const { replay } of this.cluster.groups) replay.checkAnswers();
+  }
+
+  /** @throws Violation */
+  private async judgeLateRestart(): Promise<void> {
+    const { cluster, workload } = this;
+    if (!cluster.mix.plan.kinds.includes('clock-jump')) return;
+    if (this.options.without?.includes('crash') === true) return;
+    const [leader] = leadersOf(cluster.machines, 0);
+    if (leader === undefined || leader.voters.length < 3) return;
+    const trial = new LateRestart(cluster, leader);
+    await this.poll(() => {
+      trial.check();
+      return trial.haveAllArrived();
+    });
+    const answered = workload.answered + ANSWERS_AFTER_FAULTS;
+    await this.wait('hardly any client gets an answer after the late restart', () => {
+      trial.check();
+      return workload.answered >= answered;
+    });
   }
 
   /** @throws Violation */

@@ -547,6 +547,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     const { leader, voters } = this.status;
     if (!this.names.includes(this.name))
       return `${this.name} is not a member; call addMember on one that is`;
+    const { whyDisputed } = this.host.server.firstGroup.clock;
+    if (leader !== undefined && whyDisputed !== undefined) return whyDisputed;
     const majority = `a majority of ${voters.join(', ')} must be running and connected`;
     return leader === undefined
       ? `${this.name} knows no leader; ${majority}`

@@ -22,6 +22,7 @@ export interface Controlled {
     readonly gateway: Pick<Group<unknown, never, never>['gateway'], 'pending' | 'refuseUnsent'>;
     readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'status' | 'timers'>;
     readonly snapshots: { readonly isLoading: boolean };
+    readonly clock: { readonly whyDisputed: string | undefined };
   };
   readonly history: History;
   readonly meter: LagMeter;

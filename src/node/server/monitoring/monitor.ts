@@ -182,6 +182,7 @@ export class Monitor {
     const { groups, peers, clocks, limits } = this.overview();
     for (const { server } of peers) this.logPeer(server);
     for (const { server, secondsAhead } of clocks) this.logClock(server, secondsAhead);
+    this.logDispute();
     for (const [n, controlled] of this.p.control.groups.entries()) this.logHistory(n, controlled);
     for (const group of groups) {
       this.logSnapshot(group);
@@ -263,6 +264,19 @@ export class Monitor {
     const difference = `${Math.abs(secondsAhead)} s ${secondsAhead > 0 ? 'ahead of' : 'behind'}`;
     const reason = `the clock of ${member} is ${difference} the cluster's date: check the clocks of the servers`;
     this.enter(subject, { level: 'error', event: 'clock-wrong', member, secondsAhead, reason });
+  }
+
+  private logDispute(): void {
+    const reason = this.p.control.groups
+      .map(({ group }) => group.clock.whyDisputed)
+      .find((why) => why !== undefined);
+    if (reason !== undefined) this.enter('time', { level: 'error', event: 'time-unknown', reason });
+    else
+      this.enter(
+        'time',
+        { level: 'info', event: 'time-known', reason: "the voters' clocks no longer disagree" },
+        true,
+      );
   }
 
   private logSnapshot({ group, snapshot }: GroupStatus): void {

@@ -210,7 +210,7 @@ export class Gateway<O, R> {
       this.failed(this.settings.client, serial, message);
   }
 
-  /** Times out overdue operations while the server takes no turns. */
+  /** Times out overdue operations while the server knows why they get no answer. */
   blocked(now: number, cause: string): void {
     const unknown = `nobody can say whether it was executed: ${cause}`;
     this.giveUp(now, { read: cause, command: `it was not executed: ${cause}`, unknown });

@@ -72,6 +72,7 @@ interface Surveyor {
 /** A follower applies committed entries when a timer ticks, or when there are this many. */
 const MAX_BEHIND = 64;
 const MAX_ORIGINS = 100_000;
+const END_OF_TIME = Number.MAX_SAFE_INTEGER;
 
 const NO_MEMBER = 'it was not executed: this server is no longer a member of the cluster';
 
@@ -223,7 +224,7 @@ export class Group<V, O, R> {
 
   private queue(key: string, request: LoggedRequest<O>): void {
     const time = this.logClock.time(this.machine.time());
-    // A leader that has not heard a majority cannot commit either. The sender repeats its request.
+    // The sender repeats its request until the clocks of the voters have settled a date.
     if (time === undefined) return;
     this.commands.add({
       client: request.client,
@@ -312,6 +313,8 @@ export class Group<V, O, R> {
     this.isTicked = true;
     // A jump of the date is noticed only against an earlier reading.
     if (beat) this.clock.date();
+    const { whyDisputed } = this.clock;
+    if (whyDisputed !== undefined) this.gateway.blocked(this.p.world.now(), whyDisputed);
     this.snapshots.tick();
     this.checksums?.tick(beat);
     if (this.checksums?.needsEntry === true) this.touchLog();
@@ -462,7 +465,7 @@ export class Group<V, O, R> {
 
   private answerReads(readers: readonly (Reader<O> | Surveyor)[]): void {
     const { machine } = this.p;
-    const time = this.time();
+    const time = this.logClock.time(machine.time());
     const early: Reader<O>[] = [];
     for (const reader of readers) {
       if ('tell' in reader) reader.tell(machine.applied());
@@ -474,12 +477,14 @@ export class Group<V, O, R> {
   /**
    * Answers a read. A query that throws fails only that read. Returns false if the current time
    * must be written to the log first.
+   * @param time is `undefined` while the date is unknown. A read that depends on the time then gets
+   *   no answer, and its sender repeats it.
    */
-  private answerRead({ from, client, serial, op }: Reader<O>, time: number): boolean {
+  private answerRead({ from, client, serial, op }: Reader<O>, time: number | undefined): boolean {
     const { machine, settings, group, send } = this.p;
     let response: R;
     try {
-      if (machine.isEarly(op, time)) return false;
+      if (machine.isEarly(op, time ?? END_OF_TIME)) return time === undefined;
       response = machine.query(op, time);
     } catch (error) {
       const failure = `the query threw ${String(error)}`;

@@ -205,6 +205,11 @@ export class Machines<P extends Process> {
     machine.clock = { rate: rate ?? machine.clock.rate, ahead: ahead ?? machine.clock.ahead };
   }
 
+  /** Sets a machine's wall-clock time, however far its clock has drifted. */
+  setDate(name: string, date: number): void {
+    this.setClock(name, { ahead: date - EPOCH - this.time * this.machine(name).clock.rate });
+  }
+
   /** Starts or resumes every process, and cancels pending write faults. Clocks are not changed. */
   mend(): void {
     for (const machine of this.machines.values()) {

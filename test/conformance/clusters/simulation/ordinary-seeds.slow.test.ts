@@ -4,6 +4,7 @@
  */
 import { afterEach, expect, it, vi } from 'vitest';
 import { Backups } from '../../../../conformance/clusters/simulation/backups.ts';
+import { mixOf } from '../../../../conformance/clusters/simulation/mix.ts';
 import { simulate } from '../../../../conformance/clusters/simulation/run.ts';
 import { Sender } from '../../../../src/node/library/sender.ts';
 import { Files } from '../../../../src/node/server/disk/files.ts';
@@ -129,6 +130,15 @@ function ownDateCounts() {
   });
 }
 
+function slowerClockCounts() {
+  const { date } = GroupClock.prototype;
+  vi.spyOn(GroupClock.prototype, 'date').mockImplementation(function (this: GroupClock) {
+    const agreed = date.call(this);
+    const slowest = Reflect.get(this, 'dispute')?.clocks[0];
+    return agreed ?? (slowest && Math.round(Reflect.get(this, 'p').world.now() + slowest.offset));
+  });
+}
+
 it.each([
   ['a leader writes its own date into the log', /^TimeIsBounded/, ownDateCounts],
   [
@@ -173,4 +183,17 @@ it.each([
   expect(seed).toBeLessThanOrEqual(20);
   vi.restoreAllMocks();
   expect(await violated(seed)).toBeUndefined();
+});
+
+it('the simulator finds that the slower of two clocks gives the date after a restart', async () => {
+  // Changes of members often leave too few voters for a minority.
+  const seed = Array.from({ length: 100 }, (_, n) => n + 1).find((one) => {
+    const { plan, changes } = mixOf(one, []);
+    return changes === 0 && plan.kinds.includes('clock-jump') && !plan.kinds.includes('slow-link');
+  });
+  const options = { protocol: 'raft', nodes: 3, groups: 1, steps: 1000, seed: seed ?? 0 } as const;
+  slowerClockCounts();
+  expect((await simulate(options)).violation?.property).toBe('TimeIsCurrent');
+  vi.restoreAllMocks();
+  expect((await simulate(options)).violation).toBeUndefined();
 });

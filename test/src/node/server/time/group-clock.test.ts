@@ -6,7 +6,7 @@ const YEAR = 365 * 86_400_000;
 const START = 50 * YEAR;
 
 /** The clock of the server a. All dates are given as errors against the true time. */
-function clockAmong(voters: string, logTime = () => 0) {
+function clockAmong(voters: Iterable<string>, logTime = () => 0) {
   const state = { now: 0.25, own: 0 };
   const truth = () => START + Math.floor(state.now);
   const world = { now: () => state.now, time: () => truth() + state.own };
@@ -29,8 +29,65 @@ function clockAmong(voters: string, logTime = () => 0) {
 describe('with several voters', () => {
   it('there is no date until a majority of the voters is heard', () => {
     const { errorAfter } = clockAmong('abcde');
-    expect(errorAfter(0, { a: YEAR, b: 0, learner: 0 })).toBeUndefined();
+    expect(errorAfter(0, { b: 0, learner: 0 })).toBeUndefined();
     expect(errorAfter(0, { c: 0 })).toBe(0);
+  });
+
+  it.each([YEAR, 1001, -1001, -YEAR])(
+    'two clocks of three that differ by %i ms give no first date, until the third decides',
+    (error) => {
+      for (const wrong of 'ab') {
+        const { errorAfter, clock } = clockAmong('abc');
+        const clocks = { a: 0, b: 0, [wrong]: error };
+        expect([errorAfter(0, clocks), clock.whyDisputed]).toEqual([undefined, undefined]);
+        expect(errorAfter(2 * PATIENCE, clocks)).toBeUndefined();
+        expect(clock.whyDisputed).toContain("the cluster's time is unknown");
+        expect([errorAfter(0, { c: 0 }), clock.whyDisputed]).toEqual([0, undefined]);
+      }
+    },
+  );
+
+  it('two clocks of three give a date once the wrong clock is corrected', () => {
+    const { errorAfter } = clockAmong('abc');
+    expect([errorAfter(0, { b: -YEAR }), errorAfter(10, { b: 0 })]).toEqual([undefined, 0]);
+  });
+
+  it('two voters whose clocks differ use the slower clock, because no third can decide', () => {
+    expect(clockAmong('ab').errorAfter(0, { b: -5000 })).toBe(-5000);
+  });
+
+  it.each(['abc', 'abcd', 'abcde'])(
+    'no minority of %s moves the first date by more than a second, whoever is missing',
+    (voters) => {
+      const errors = [0, 900, -900, 1800, -1800, YEAR, -YEAR, undefined];
+      const minority = Math.ceil(voters.length / 2) - 1;
+      let worlds: Record<string, number>[] = [{}];
+      for (const name of voters)
+        worlds = worlds.flatMap((world) =>
+          errors.map((error) => (error === undefined ? world : { ...world, [name]: error })),
+        );
+      const moves = worlds
+        .filter((world) => Object.values(world).filter((error) => error !== 0).length <= minority)
+        .map((world) => Math.abs(clockAmong(voters).errorAfter(0, world) ?? 0));
+      expect(Math.max(...moves)).toBe(900);
+    },
+  );
+
+  it('of two running voters, one that is set back in small steps does not take the date along', () => {
+    const { errorAfter } = clockAmong('abc');
+    errorAfter(0, { b: 0 });
+    const errors = [1, 2, 3, 4, 5].map((step) => errorAfter(1000, { a: -600 * step, b: 0 }));
+    expect(errors).toEqual([-600, -600, -600, -600, -600]);
+  });
+
+  it('a joining server does not keep the date of the only member that it knew at first', () => {
+    const voters = ['b'];
+    const { errorAfter } = clockAmong(voters);
+    errorAfter(0, { b: -YEAR });
+    voters.push('c', 'd');
+    expect(errorAfter(10, { c: 0 })).toBeUndefined();
+    voters.push('a');
+    expect([errorAfter(10), errorAfter(10, { d: 0 })]).toEqual([undefined, 0]);
   });
 
   it.each([
@@ -60,7 +117,9 @@ describe('with several voters', () => {
   });
 
   it('two wrong clocks of five are outvoted, even while the right ones are silent', () => {
-    expect(clockAmong('abcde').errorAfter(0, { a: YEAR, b: YEAR, c: 0 })).toBe(0);
+    const { errorAfter } = clockAmong('abcde');
+    errorAfter(0, { b: 0, c: 0 });
+    expect(errorAfter(10, { a: YEAR, b: YEAR, c: 0 })).toBe(0);
   });
 
   it.each([YEAR, -YEAR])('of two running voters, one that jumps by %i ms is ignored', (error) => {
