@@ -166,7 +166,11 @@ export function registerNode(program: Command, host: Host): void {
     )
     .option('--users <file>', 'a file of users and their permissions, in Redis ACL format')
     .option('--password-file <file>', 'a file with a password that gives a client full access')
-    .option('--insecure', 'allow listening on a non-loopback address without authentication')
+    .option('--insecure', 'allow a non-loopback --host, although client traffic is not encrypted')
+    .option(
+      '--insecure-peers',
+      'let servers connect on a non-loopback address without a key or TLS; a new server then needs --cluster',
+    )
     .option(
       '--heartbeat <ms>',
       "interval between the leader's heartbeats (default: 100)",

@@ -85,7 +85,7 @@ const GROUPS: Readonly<Record<string, Groups>> = {
     'This server': 'name peers data config resp-port http-port host listen',
     'The cluster': 'cluster protocol members groups boundaries accept-quorum sync-from',
     'First start and recovery': 'bootstrap no-bootstrap new recover-without',
-    Security: 'key-file tls-cert tls-key tls-ca users password-file insecure',
+    Security: 'key-file tls-cert tls-key tls-ca users password-file insecure insecure-peers',
     Timing: 'heartbeat election lease-reads clock-drift',
   },
 };

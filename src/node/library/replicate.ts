@@ -51,7 +51,7 @@ export interface MemberOptions {
   readonly election?: number | undefined;
   /**
    * The cluster's name, which is stored in the data directory. Members with different cluster names
-   * refuse each other.
+   * refuse each other. Default: `library`.
    */
   readonly cluster?: string | undefined;
   /**
@@ -61,6 +61,10 @@ export interface MemberOptions {
   readonly key?: string | undefined;
   /** Encrypts the connections between servers. */
   readonly tls?: Certificates | undefined;
+  /**
+   * Lets members connect from other machines without `key` or `tls`. A member with an empty data
+   * directory then needs `cluster`.
+   */
   readonly insecure?: boolean | undefined;
   /**
    * Skips the wait for the other servers at the very first start. Never set it for a server that
@@ -135,11 +139,10 @@ export function serverOptions(options: MemberOptions): ServerOptions {
     data,
     heartbeat = 100,
     election = 1000,
-    cluster = 'library',
     insecure,
     signal,
   } = options;
-  const { protocol, key, tls, trace, bootstrap, syncFrom } = options;
+  const { cluster, protocol, key, tls, trace, bootstrap, syncFrom } = options;
   checkKeys(options, KNOWN);
   if (typeof members !== 'object' || members === null || Array.isArray(members))
     throw new OptionError(
@@ -164,10 +167,9 @@ export function serverOptions(options: MemberOptions): ServerOptions {
       `members does not list ${name}. To join a running cluster, give it an address`,
     );
   return {
-    ...defined({ protocol, key, tls, trace, bootstrap, syncFrom }),
+    ...defined({ cluster, protocol, key, tls, trace, bootstrap, syncFrom }),
     ...(signal && { signal }),
     ...(options.recoverWithout && { recoverWithout: options.recoverWithout }),
-    cluster,
     insecure: insecure === true,
     log: options.log ?? printWarnings,
     self: name,
@@ -251,7 +253,7 @@ export async function startMember<S, C, R>(
   const { directory } = connections;
   const host: Host<S> = {
     server,
-    cluster: given.cluster ?? '',
+    cluster: store.identity.agreed.cluster ?? '',
     directory,
     problemWith: (name) => connections.problemWith(name),
     ...realTimers,

@@ -12,6 +12,7 @@ import {
   agreement,
   checkOptions,
   OptionError,
+  openHost,
   type ServerOptions,
   settingsFor,
 } from './contract/options.ts';
@@ -159,7 +160,7 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
   readonly server: LockstepServer<V, O, R>;
   readonly connections: Connections;
   readonly monitor: Monitor;
-  readonly store: Pick<DataDirectory, 'finishRestore'>;
+  readonly store: Pick<DataDirectory, 'identity' | 'finishRestore'>;
   /** See `Clients`. */
   stop(halt?: () => void, isIdle?: () => boolean): Promise<void>;
 }
@@ -218,6 +219,20 @@ function unrequestedBootstrap({ self, data }: ServerOptions): StoreError {
   return new StoreError(
     `${resolve(data)} contains no cluster. If ${self} has run before, check the path and its volume; if its data directory is lost, join the cluster under a new name. To create a new cluster, start each initial member once with the option bootstrap: true, or --bootstrap`,
   );
+}
+
+/**
+ * An empty server knows no cluster id, and joins the first cluster that passes the handshake. So
+ * only a key, a certificate or a name keeps the clusters of other machines out.
+ * @throws OptionError
+ */
+function checkClusterName(options: ServerOptions, defaultName: string | undefined): void {
+  const { self, data, cluster } = options;
+  const host = openHost(options);
+  if (host !== undefined && cluster === undefined && readIdentity(data)?.joined !== true)
+    throw new OptionError(
+      `${self} has no data yet, and would join any cluster that connects on ${host}: give all servers a key, or a name of their own with the option cluster, or --cluster. To join an existing cluster that was given no name, pass the name ${defaultName}`,
+    );
 }
 
 /** @throws OptionError */
@@ -308,6 +323,8 @@ export async function startEmbedded<V, O, R>(
   if (!isLibraryMember) checkSources(options);
   const isBootstrapping = !isRestoring && isFirstStartOfInitialMember(options, initialMembers);
   if (isBootstrapping && options.bootstrap !== true) throw unrequestedBootstrap(options);
+  const { asked, defaults } = agreement(options, initialMembers);
+  checkClusterName(options, asked.cluster ?? defaults.cluster);
   const emit = eventLog(options.self, options.log);
   const warn = (reason: string, event: string): void => emit({ level: 'warn', event, reason });
   const closers: (() => Promise<void> | void)[] = [];
@@ -317,7 +334,8 @@ export async function startEmbedded<V, O, R>(
   try {
     const owner = {
       name: options.self,
-      ...agreement(options, initialMembers),
+      asked,
+      defaults,
       isComplete: isLibraryMember,
       isRestoring,
     };

@@ -1,4 +1,8 @@
-import { OptionError, type ServerOptions } from '../server/contract/options.ts';
+import {
+  checkAuthentication,
+  OptionError,
+  type ServerOptions,
+} from '../server/contract/options.ts';
 import { checkVoters } from '../server/monitoring/readiness.ts';
 import { published, type RunningServer, startEmbedded } from '../server/start.ts';
 import { checkHost, type Listening } from './access/port.ts';
@@ -19,6 +23,13 @@ export interface NodeOptions extends ServerOptions {
   readonly httpPort: number;
   /** The address on which to listen for clients. Default: 127.0.0.1. */
   readonly host?: string;
+  /** Allows a `host` beyond localhost, although client traffic is not encrypted. */
+  readonly insecure?: boolean;
+  /**
+   * Lets servers connect on a non-loopback address without `key` or `tls`. A server with an empty
+   * data directory then needs `cluster`.
+   */
+  readonly insecurePeers?: boolean;
   /**
    * The contents of a Redis ACL file, which lists the users and their permissions. Without `users`
    * or `password`, everything is allowed.
@@ -60,10 +71,17 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
  * await node.stop();
  */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
-  const { host = '127.0.0.1', respPort, httpPort, insecure = false } = options;
+  const {
+    host = '127.0.0.1',
+    respPort,
+    httpPort,
+    insecure = false,
+    insecurePeers = false,
+  } = options;
   const access = accessIn(options);
   checkHost(host, insecure, access !== undefined);
-  const started = await startEmbedded(options, keyStore);
+  if (!insecurePeers) checkAuthentication(options, 'insecurePeers, or --insecure-peers');
+  const started = await startEmbedded({ ...options, insecure: insecurePeers }, keyStore);
   const running = published(started);
   const meter = new EventLoopMeter();
   const clients = measured(running.server);

@@ -68,7 +68,10 @@ export interface ServerOptions {
   /** A shared secret of at least 16 characters, with which servers authenticate each other. */
   readonly key?: string;
   readonly tls?: Certificates;
-  /** Allows listening on non-loopback addresses without authentication. */
+  /**
+   * Lets servers connect on a non-loopback address without `key` or `tls`. A server with an empty
+   * data directory then needs `cluster`.
+   */
   readonly insecure?: boolean;
   /**
    * For Raft: a leader that a majority has recently confirmed answers reads without another round.
@@ -136,7 +139,8 @@ export function agreement(
   const { cluster, protocol, members, groups, boundaries, acceptQuorum, peers } = options;
   const keys = boundaries ?? (groups === undefined ? undefined : boundariesFor(groups));
   const asked = {
-    cluster,
+    // The library's options give all settings at each start.
+    cluster: cluster ?? (initialMembers === undefined ? undefined : 'library'),
     protocol,
     members: members?.toSorted().join(','),
     boundaries: keys === undefined ? undefined : JSON.stringify(keys),
@@ -155,21 +159,12 @@ export function agreement(
 
 /** @throws OptionError if an option is invalid */
 export function checkOptions(options: ServerOptions): void {
-  const {
-    self,
-    peers,
-    members = [],
-    groups = 1,
-    boundaries = [],
-    key,
-    tls,
-    insecure = false,
-  } = options;
+  const { self, peers, members = [], groups = 1, boundaries = [], key, insecure = false } = options;
   const refuse = (message: string): never => {
     throw new OptionError(message);
   };
-  const own =
-    peers[self] ?? refuse(`${self} is not among the servers: ${Object.keys(peers).join(', ')}`);
+  if (peers[self] === undefined)
+    refuse(`${self} is not among the servers: ${Object.keys(peers).join(', ')}`);
   for (const address of Object.values(peers)) addressOf(address);
   const unlisted = members.find((name) => peers[name] === undefined);
   if (unlisted !== undefined) refuse(`the member ${unlisted} is not among the servers`);
@@ -189,11 +184,26 @@ export function checkOptions(options: ServerOptions): void {
     refuse(`of ${voters} members 1 to ${voters} can have to accept a command, not ${acceptQuorum}`);
   if (!(clockDrift >= 0 && clockDrift < 100))
     refuse('clocks drift by 0 percent or more, and less than 100');
-  if (insecure) return;
-  const forPeers = addressOf(options.listen ?? own).host;
-  if (!isLoopback(forPeers) && key === undefined && tls === undefined)
-    refuse(
-      `servers would connect on ${forPeers} without authentication: give them a key or certificates, or allow that (insecure)`,
+  if (!insecure) checkAuthentication(options, 'insecure');
+}
+
+/** The host on which the server listens for others, if any machine may connect there unchecked. */
+export function openHost({ self, peers, listen, key, tls }: ServerOptions): string | undefined {
+  const address = listen ?? peers[self];
+  if (address === undefined || key !== undefined || tls !== undefined) return undefined;
+  const { host } = addressOf(address);
+  return isLoopback(host) ? undefined : host;
+}
+
+/**
+ * @param waiver the option that skips this check
+ * @throws OptionError if other machines could connect as servers without authentication
+ */
+export function checkAuthentication(options: ServerOptions, waiver: string): void {
+  const host = openHost(options);
+  if (host !== undefined)
+    throw new OptionError(
+      `servers would connect on ${host} without authentication: give them a key or certificates, or allow that (${waiver})`,
     );
 }
 

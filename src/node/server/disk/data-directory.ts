@@ -247,7 +247,7 @@ export async function openDataDirectory(
 ): Promise<DataDirectory> {
   const { isRestoring = false } = owner;
   makeDirectory(directory, isRestoring);
-  const unlock = await lockDirectory(directory, (reason) => warn?.(reason, 'weak-lock'));
+  const unlock = await lockDirectory(directory);
   try {
     const identity = isRestoring ? beginRestore(directory, owner) : recognize(directory, owner);
     const disk = new LogDisk(new Files(directory), identity.store, undefined, (reason) =>

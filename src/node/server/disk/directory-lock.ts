@@ -119,7 +119,7 @@ class DirectoryLock {
     [this.shown, this.directory] = [directory, resolve(directory)];
   }
 
-  async take(warn: (message: string) => void): Promise<void> {
+  async take(): Promise<void> {
     // On macOS, a paused holder whose queue of connections is full would look dead.
     if (process.platform === 'darwin')
       this.files.push(fs.openSync(this.directory, O_EXLOCK | fs.constants.O_NONBLOCK));
@@ -127,10 +127,12 @@ class DirectoryLock {
       await withShortPath(this.directory, (path) => this.takeInside(path));
     } catch (error) {
       if (read.peek(error, 'syscall') !== 'listen' || !hasCode(error, ...UNSUPPORTED)) throw error;
-      if (process.platform !== 'linux' && process.platform !== 'darwin') throw error;
-      warn(
-        `${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the data directory`,
-      );
+      // Only macOS has locked the directory itself. Elsewhere another container would see no lock.
+      if (process.platform !== 'darwin')
+        throw new Error(
+          `the program flock is missing or fails there, and the file system cannot store a socket (${messageOf(error)}). Install flock, which is part of util-linux, or move the directory to another file system`,
+          { cause: error },
+        );
     }
     if (process.platform === 'linux') await this.takeOutside();
   }
@@ -185,7 +187,7 @@ class DirectoryLock {
 
   /**
    * Also listens on an abstract socket that is named after the directory. That is the only lock of
-   * a server that can store no token, so every server must take it.
+   * a server of 0.6.0 that can store no token, and it remains if someone deletes the token.
    */
   private async takeOutside(): Promise<void> {
     const { dev, ino } = fs.statSync(this.directory, { bigint: true });
@@ -200,19 +202,17 @@ class DirectoryLock {
 
 /**
  * Locks a directory, and returns a function that unlocks it.
- * @throws StoreError if another server holds the lock, in this or another process
+ * @throws StoreError if another server holds the lock, in this or another process, or if the
+ *   directory cannot store a token
  */
-export async function lockDirectory(
-  directory: string,
-  warn: (message: string) => void = () => {},
-): Promise<() => Promise<void>> {
+export async function lockDirectory(directory: string): Promise<() => Promise<void>> {
   if (process.platform === 'win32')
     throw new StoreError(
       'a server cannot make its writes durable on Windows: run it on Linux or macOS',
     );
   const lock = new DirectoryLock(directory);
   try {
-    await lock.take(warn);
+    await lock.take();
     return () => lock.release();
   } catch (error) {
     await lock.release();

@@ -340,6 +340,7 @@ it.each<[Record<string, unknown>, string]>([
   [{ tls: { cert: 'a.crt', key: 'a.key', ca: 'ca.crt' } }, 'not their paths'],
   [{ bootstrap: 'false' }, 'bootstrap must be true or false'],
   [{ address: '0.0.0.0:7001' }, 'without authentication'],
+  [{ address: '0.0.0.0:7001', insecure: true }, 'pass the name library'],
   [{ timeout: 0 }, 'timeout must be'],
   [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
 ])('replicate() rejects the invalid options %j', async (options, message) => {

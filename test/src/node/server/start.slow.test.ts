@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -344,6 +344,39 @@ describe('starting a server', () => {
     expect(() => checkHost('10.0.0.1', false)).toThrow(
       'clients would be served on 10.0.0.1, without authentication',
     );
+  });
+
+  // No machine has this address (RFC 5737), so a server that passes all checks fails to listen.
+  const REMOTE = '192.0.2.1';
+  const NOT_HERE = { code: 'EADDRNOTAVAIL' };
+  const remote = { listen: `${REMOTE}:7001`, isNew: true };
+
+  it('allowing remote clients does not admit servers without a key', async () => {
+    const options = { ...remote, host: REMOTE, insecure: true, cluster: 'shop' };
+    await expect(start('n1', 'clients', options)).rejects.toThrow(
+      /servers would connect on .* without authentication.*--insecure-peers/,
+    );
+    for (const more of [{ key: 'x'.repeat(16) }, { insecurePeers: true }])
+      await expect(start('n1', 'clients', { ...options, ...more })).rejects.toMatchObject(NOT_HERE);
+  });
+
+  it('admitting servers without a key does not allow remote clients', async () => {
+    await expect(start('n1', 'peers', { host: REMOTE, insecurePeers: true })).rejects.toThrow(
+      'clients would be served on',
+    );
+  });
+
+  it('an empty server that any machine may reach needs a cluster name or a key', async () => {
+    const open = { ...remote, insecurePeers: true };
+    await expect(start('n1', 'unnamed', open)).rejects.toThrow(
+      /would join any cluster.*pass the name lockstep$/,
+    );
+    expect(existsSync(join(scratch, 'unnamed'))).toBe(false);
+    for (const more of [{ key: 'x'.repeat(16) }, { cluster: 'lockstep' }])
+      await expect(start('n1', 'unnamed', { ...open, ...more })).rejects.toMatchObject(NOT_HERE);
+
+    await (await start('n1', 'unnamed', { isNew: true })).stop();
+    await expect(start('n1', 'unnamed', open)).rejects.toMatchObject(NOT_HERE);
   });
 });
 
