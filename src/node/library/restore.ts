@@ -5,8 +5,10 @@ import { OptionError } from '../server/contract/options.ts';
 import { inBackupDirectory } from '../server/disk/backup-directories.ts';
 import { checkRestorable } from '../server/disk/data-directory.ts';
 import { StoreError } from '../server/disk/identity.ts';
+import { SecondClusterError } from '../server/membership/directory.ts';
 import { type Salvaged, salvage } from '../server/recovery/salvage.ts';
 import { ChunkError } from '../server/snapshots/chunks.ts';
+import { TIMES } from '../server/tcp/link.ts';
 import type { Apply, Box, Inferred, Machine, Next, ResultOf } from './machine.ts';
 import type { Member } from './member.ts';
 import { type Prepared, prepare } from './prepare.ts';
@@ -15,6 +17,9 @@ import { checksumOfLoaded } from './saving.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
 /** Bootstraps a new cluster with the state of an old one. */
+
+/** Within this many milliseconds, every server that knows this address has dialled it. */
+const LISTENING = 1.5 * TIMES.lastPause;
 
 /**
  * The application that replays a server's data directory. A log of MultiPaxos may lack the batch
@@ -64,7 +69,8 @@ async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise
  * @param source a file from `exportSnapshot`, or the data directory of a stopped server. Every
  *   command in that server's log is applied.
  * @throws OptionError unless `members` lists only this server, and `cluster` is a new name
- * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
+ * @throws StoreError if `data` is not empty, if the source is missing, damaged or in use, or if
+ *   the cluster of an earlier restore with this name still runs
  * @remarks
  * The restore fails if the codec gives another state than the one that was saved, unless you pass
  * `digests: false`. `time` continues from the restored state, even if this machine's clock is
@@ -117,12 +123,14 @@ export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S
   // Until the server is returned, a failure must reject this call instead of ending the process.
   const removeListener = member.on('error', () => {});
   try {
+    // An earlier restore that still runs must find this one before it can acknowledge a write.
+    await new Promise((done) => setTimeout(done, LISTENING));
     // The state is in no log, so only a snapshot carries it to the disk and to new members.
     await member.snapshot({ timeout: Number.POSITIVE_INFINITY, signal });
     finishRestore();
   } catch (error) {
     await member.stop();
-    throw error;
+    throw error instanceof Error && error.cause instanceof SecondClusterError ? error.cause : error;
   }
   removeListener();
   return member;

@@ -5,6 +5,7 @@ import type { LockstepServer } from './create-server.ts';
 import type { DataDirectory } from './disk/data-directory.ts';
 import { StoreError } from './disk/identity.ts';
 import { Directory } from './membership/directory.ts';
+import { Restores } from './membership/restores.ts';
 import type { Emit } from './monitoring/events.ts';
 import { keyFrom } from './tcp/frames.ts';
 import type { Party } from './tcp/handshake.ts';
@@ -78,6 +79,11 @@ export class Connections {
       agreed,
       clusterId,
       memory: directory,
+      restores: new Restores({
+        store,
+        hasLeader: () => this.hasLeader(),
+        stopCluster: (reason) => directory.stopCluster(reason),
+      }),
       ...(key && { key: keyFrom(key) }),
     };
     this.peers = new Peers({
@@ -167,6 +173,12 @@ export class Connections {
     return this.peers.isThere(name)
       ? undefined
       : (this.problemWith(name) ?? 'the connection was closed, or cannot be opened');
+  }
+
+  /** A server remembers a stopped leader until its next timeout, so the connection counts too. */
+  private hasLeader(): boolean {
+    const leader = this.server?.status().groups[0]?.leader;
+    return leader !== undefined && (leader === this.party.self || this.peers.isThere(leader));
   }
 
   private wasRemoved(name: string): boolean {

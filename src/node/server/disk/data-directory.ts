@@ -112,6 +112,11 @@ export class DataDirectory extends IdentityStore {
     this.chunks = new ChunkDirectory(new Files(directory));
   }
 
+  /** Whether `finishRestore` is still to come. */
+  get isRestoring(): boolean {
+    return this.file === RESTORING;
+  }
+
   /** Records that this server has joined, so other servers may now rely on its promises. */
   join(): void {
     this.change((known) => {
@@ -137,7 +142,7 @@ export class DataDirectory extends IdentityStore {
 
   /** Makes later starts fail. An unfinished restore cannot start anyway, and may be repeated. */
   markSecondCluster(reason: string): void {
-    if (this.file === FILE) writeDurably(this.directory, SECOND_CLUSTER, reason);
+    if (!this.isRestoring) writeDurably(this.directory, SECOND_CLUSTER, reason);
   }
 
   /** Brings a data directory of format 1 to the current format. */

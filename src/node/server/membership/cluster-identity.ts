@@ -73,7 +73,7 @@ export function hasLostDirectory(own: Roster, witness: Roster, how: Circumstance
   if (!disagreeOn(own.name, own, witness)) return false;
 
   // A repeated restore creates new data directories with the same names on purpose, and the witness
-  // may be left over from an earlier attempt.
+  // may be left over from an earlier attempt. `Restores` decides whether that matters.
   if (isRestored(own.folders[own.name])) return false;
   const isWitnessRestored = Object.values(witness.folders).some(isRestored);
   if (isWitnessRestored && !isBootstrapNode && !isNamed) return false;

@@ -67,8 +67,9 @@ function lostDirectory(name: string): string {
 }
 
 /**
- * A bootstrap node has lost its data directory. It must stay stopped, because it would accept
- * writes again at each start.
+ * The server's cluster duplicates another, because a bootstrap node has lost its data directory, or
+ * a restore was repeated. The server must stay stopped, because it would accept writes again at
+ * each start.
  */
 export class SecondClusterError extends StoreError {}
 
@@ -98,6 +99,8 @@ export class Directory {
   private readonly given: Readonly<Record<string, string>>;
   private readonly visits: Map<string, Visit> = new Map();
   private users: Users | undefined;
+  /** Why this server's cluster is a second cluster, once that is known. */
+  private secondCluster: string | undefined;
 
   constructor(store: IdentityStore, given: Readonly<Record<string, string>>, isOpen: boolean) {
     [this.store, this.given, this.isOpen] = [store, given, isOpen];
@@ -161,6 +164,19 @@ export class Directory {
       );
   }
 
+  /** Stops this server for good, and tells the members, which could go on without it. */
+  stopCluster(reason: string): void {
+    // The other cluster dials again, so a server that is still starting can wait for that.
+    if (this.users === undefined || this.secondCluster !== undefined) return;
+    this.secondCluster = reason;
+    this.users.peers.announce();
+    this.users.server.fail(
+      new SecondClusterError(
+        `${reason}. Then delete the file ${SECOND_CLUSTER} in each data directory that has it, and start again`,
+      ),
+    );
+  }
+
   /**
    * Returns a refusal if the visitor may not connect. An open directory lets unknown servers
    * connect, because their directory may show that they are members.
@@ -213,7 +229,8 @@ export class Directory {
     const edits = Object.fromEntries(
       Object.entries(this.given).filter(([name]) => this.isEdited(name)),
     );
-    return JSON.stringify({ addresses, folders: peers, clusterId, edits });
+    const { secondCluster } = this;
+    return JSON.stringify({ addresses, folders: peers, clusterId, edits, secondCluster });
   }
 
   /** Merges another server's directory into this one. @throws FrameError */
@@ -233,7 +250,8 @@ export class Directory {
     // A first start that fails must not tie the data directory to the cluster of a visitor.
     if (this.users === undefined) visit.early = received;
     else this.take(visit, received);
-    this.admits(from);
+    const secondCluster = read.text(read.peek(data, 'secondCluster'));
+    if (this.admits(from) && secondCluster !== undefined) this.stopCluster(secondCluster);
   }
 
   private take(visit: Visit, received: Received): void {
@@ -282,12 +300,8 @@ export class Directory {
       return false;
     const doubt = `If ${name} has never lost its data directory, stop ${witness.name}, which then belongs to another cluster`;
     if (isBootstrapNode) {
-      const damage = `Its empty data directory has bootstrapped a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any servers that it has added`;
-      this.users?.server.fail(
-        new SecondClusterError(
-          `${lostDirectory(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the data directory of ${name}`,
-        ),
-      );
+      const damage = `Its empty data directory has bootstrapped a second cluster, whose writes the cluster of ${witness.name} lacks`;
+      this.stopCluster(`${lostDirectory(name)}. ${damage}. ${doubt}`);
     } else if (this.isOpen)
       this.users?.server.fail(new StoreError(`${lostDirectory(name)}. ${doubt}`));
     return true;

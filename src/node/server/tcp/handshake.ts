@@ -45,6 +45,11 @@ export interface Party {
     recall(name: string): Expected | undefined;
     confront(visitor: Visitor, expected: Expected, hasSameSettings: boolean): void;
   };
+  /** Detects a second restore, even between servers that refuse each other. */
+  readonly restores?: {
+    own(): Restore | undefined;
+    meet(name: string, theirs: Restore): void;
+  };
   /** The cluster's key. */
   readonly key?: Uint8Array;
 }
@@ -56,6 +61,14 @@ export interface Party {
 export interface Expected {
   readonly folder: string;
   readonly isEdited: boolean;
+}
+
+/** The restore that a server's cluster began with. */
+export interface Restore {
+  /** The id of the data directory that the restore created. */
+  readonly folder: string;
+  /** Whether the cluster has a leader, so that it can acknowledge writes. */
+  readonly isServing: boolean;
 }
 
 /** The seals for a connection whose handshake has succeeded. */
@@ -106,6 +119,7 @@ const readHello = withFields({
   agreed: record(text),
 });
 const readExpected = withFields({ folder: name, isEdited: flag });
+const readRestore = withFields({ folder: name, isServing: flag });
 
 function parse(body: Buffer): unknown {
   const data = parsed(body.toString());
@@ -113,8 +127,8 @@ function parse(body: Buffer): unknown {
   return data;
 }
 
-function refuse(why: string): Accepted {
-  return { type: 'refuse', text: JSON.stringify({ refusal: why }), why };
+function refuse(why: string, restore?: Restore): Accepted {
+  return { type: 'refuse', text: JSON.stringify({ refusal: why, restore }), why };
 }
 
 function sessionOf(
@@ -151,6 +165,7 @@ export class Acceptor {
   private hello: Buffer | undefined;
   private visitor: Visitor | undefined;
   private expected: Expected | undefined;
+  private restore: Restore | undefined;
   private difference: string | undefined;
 
   /** @param meet returns a refusal for an authenticated visitor, or `undefined` to accept it */
@@ -185,10 +200,12 @@ export class Acceptor {
     if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);
     this.difference = difference(from, agreed, this.party);
     // A cluster with another name, such as a restored one, may reuse names and addresses.
-    if (agreed.cluster === this.party.agreed.cluster)
+    if (agreed.cluster === this.party.agreed.cluster) {
       this.expected = readExpected(peek(said, 'expected'));
-    // The expected data directory counts only after authentication, so the refusal waits.
-    if (this.difference !== undefined && this.expected === undefined)
+      this.restore = readRestore(peek(said, 'restore'));
+    }
+    // Both count only after authentication, so the refusal waits.
+    if (this.difference !== undefined && this.expected === undefined && this.restore === undefined)
       return refuse(this.difference);
     this.hello = body;
     this.visitor = { name: from, store, joined, clusterId };
@@ -206,10 +223,13 @@ export class Acceptor {
     if (visitor === undefined) throw new FrameError('what is no hello');
     if (this.expected !== undefined)
       this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
+    // Either side may be the later restore, and only one of them may know the other's address.
+    const restore = this.restore && this.party.restores?.own();
+    if (this.restore !== undefined) this.party.restores?.meet(visitor.name, this.restore);
     const why = this.difference ?? this.meet(visitor);
-    if (why !== undefined) return refuse(why);
+    if (why !== undefined) return refuse(why, restore);
     // Release 0.6.0 refuses a welcome without `flowControl`.
-    const welcome = JSON.stringify({ welcome: true, flowControl: true });
+    const welcome = JSON.stringify({ welcome: true, flowControl: true, restore });
     return {
       type: 'met',
       text: welcome,
@@ -240,6 +260,7 @@ export class Dialer {
       keyed: key !== undefined,
       agreed,
       ...known,
+      restore: party.restores?.own(),
       flowControl: true,
       nonce,
     });
@@ -248,6 +269,9 @@ export class Dialer {
   /** Handles the acceptor's next message. @throws FrameError if it is invalid */
   take(body: Buffer): Dialed {
     const said = parse(body);
+    // The acceptor's proof comes with its nonce, and a wrong proof ends the connection.
+    const restore = this.nonce && readRestore(peek(said, 'restore'));
+    if (restore !== undefined) this.party.restores?.meet(this.to, restore);
     const refusal = text(peek(said, 'refusal'));
     if (refusal !== undefined) return { type: 'refused', why: refusal };
     const { key } = this.party;

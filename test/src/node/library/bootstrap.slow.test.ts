@@ -125,7 +125,7 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
         name: 'StoppedError',
         mayHaveApplied: false,
       });
-      expect([await b.submit(1), Object.keys(failures)]).toEqual([2, ['a']]);
+      expect([await b.submit(1), failures.b, failures.c]).toEqual([2, undefined, undefined]);
       await stopAll();
       await expect(start('a', own)).rejects.toMatchObject(SECOND_CLUSTER);
     },
@@ -152,6 +152,15 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     await stopAll();
     await expect(serve('a', ['a'])).rejects.toMatchObject(SECOND_CLUSTER);
   });
+});
+
+it('the members that a wiped bootstrap node has added stop with it', async () => {
+  await found(['b']);
+  await loseFounder();
+  await found(['c', 'd']);
+  await start('b');
+  await expect.poll(() => failures).toMatchObject({ c: SECOND_CLUSTER, d: SECOND_CLUSTER });
+  expect(failures.b).toBeUndefined();
 });
 
 it('a wiped bootstrap node stops even if it has given the name of the former member to a new member', async () => {
@@ -331,6 +340,74 @@ describe('with a restore that is repeated under the same name', () => {
     await start('a', second('a'));
     expect([await verdict(), await b.submit(1)]).toEqual([{}, 2]);
   });
+
+  const SECOND_RESTORE = {
+    name: 'StoreError',
+    message: expect.stringMatching(/an earlier restore .* still acknowledges writes at [bc]/),
+  };
+  const startFirst = () => Promise.all([start('b', { cluster }), start('c', { cluster })]);
+
+  it.each([
+    ['right', 0],
+    ['a day behind', 86_400_000],
+  ])(
+    'restore() fails beside a running majority of the first restore, and succeeds once that has stopped (its clock is %s)',
+    async (_, behind) => {
+      const [b] = await startFirst();
+      expect(await b.submit(1)).toBe(2);
+      const { now } = Date;
+      const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - behind);
+      const restoring = restored(second('a')).finally(() => clock.mockRestore());
+      await expect(restoring).rejects.toMatchObject(SECOND_RESTORE);
+      expect([await b.submit(1), failures]).toEqual([3, {}]);
+      await stopAll();
+      expect(await (await restored(second('a'))).read()).toBe(1);
+    },
+  );
+
+  it('all members of the second restore stop when a majority of the first returns, and stay stopped', async () => {
+    const a = await restored(second('a'));
+    for (const name of ['d', 'spare'] as const)
+      await start(name, second(name)).then(() => a.addMember(name, at(name)));
+    const [b] = await startFirst();
+    await expect
+      .poll(() => failures)
+      .toMatchObject({ a: SECOND_RESTORE, d: SECOND_RESTORE, spare: SECOND_RESTORE });
+    expect([await b.submit(1), failures.b, failures.c]).toEqual([2, undefined, undefined]);
+    await stopAll();
+    await expect(start('d', second('d'))).rejects.toMatchObject(SECOND_RESTORE);
+
+    for (const name of ['a', 'd']) rmSync(join(folder(`second-${name}`), 'second-cluster'));
+    const [again] = await Promise.all([start('a', second('a')), start('d', second('d'))]);
+    expect(await again.submit(10)).toBe(11);
+  });
+
+  it('a second restore under another server name stops when it dials a member of the first', async () => {
+    const [b] = await startFirst();
+    expect(await b.submit(1)).toBe(2);
+    const own = { ...second('d'), members: { d: at('d') } };
+    const d = await restore(folder('lost'), { ...optionsOf('d', own), cluster });
+    d.on('error', (error) => Object.assign(failures, { d: error }));
+    running.push(d);
+    await expect(d.addMember('b', at('b'))).rejects.toMatchObject({ cause: SECOND_RESTORE });
+    expect([await b.submit(1), failures.b]).toEqual([3, undefined]);
+  });
+
+  it.each([{ cluster: 'other' }, { key: 'sixteen characters' }])(
+    'a restore with %j is not stopped by the running cluster that had its address',
+    async (other) => {
+      const [b] = await startFirst();
+      expect(await b.submit(1)).toBe(2);
+      const a = await restore(folder('lost'), {
+        ...optionsOf('a', second('a')),
+        cluster,
+        ...other,
+      });
+      running.push(a);
+      await expect.poll(() => logged.join('\n')).toMatch(/^a logs.*(has cluster|has a key)/m);
+      expect(await a.submit(10)).toBe(11);
+    },
+  );
 
   it.each(['a', 'c'] as const)(
     'the leftover member %s does not stop a member that waits to be added',
