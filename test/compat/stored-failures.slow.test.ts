@@ -8,7 +8,7 @@ import { afterAll, expect, it } from 'vitest';
 import { runIn } from '../conformance/runner/adapters/toolchains.ts';
 import { Project } from '../docs/project.ts';
 import { LOCKSTEP } from '../processes.ts';
-import { releasesSince } from './releases.ts';
+import { releasesBetween, releasesSince } from './releases.ts';
 import { unpackedIn } from './stored/samples.ts';
 
 const project = new Project();
@@ -44,12 +44,26 @@ it.each(releasesSince('443e568f'))(
   },
 );
 
-it.each(releasesSince('443e568f'))(
+it.each(releasesBetween('443e568f', '443e568f'))(
   'the deadlock that the model checker of release %s saved is replayed to its end, where it still is one',
   (release) => {
     const folder = unpackedIn(project.path, release, 'counterexample');
     const { code, out } = runIn(folder, [...REPLAY, 'deadlock.itf.json', '--json']);
     expect([code, JSON.parse(out)]).toMatchObject([11, { models: [{ traces: [{ steps: 2 }] }] }]);
+  },
+);
+
+it.each(releasesSince('6387a379'))(
+  'the traces of a pureBinding that release %s saved show its bug, and pass without it',
+  (release) => {
+    const folder = unpackedIn(project.path, release, 'roles');
+    const replay = [process.execPath, ...LOCKSTEP, 'replay', './desk.mjs', 'lent-twice.itf.json'];
+    expect(runIn(folder, replay)).toMatchObject({ code: 20 });
+    const { code, out } = runIn(folder, [...replay, 'walks', '--json'], '', { MENDED: '1' });
+    expect([code, JSON.parse(out)]).toMatchObject([
+      0,
+      { models: [{ traces: [{ steps: 3 }, { steps: 10 }, { steps: 10 }] }] },
+    ]);
   },
 );
 
@@ -81,10 +95,12 @@ it.each(releasesSince('dd98f8b7'))(
     const saved: readonly { readonly rule: string }[] = JSON.parse(
       readFileSync(join(folder, 'schedules.json'), 'utf8'),
     );
-    expect(saved).toHaveLength(4);
-    // This binding shows no applied commands, so it needs that step of the upgrade.
+    expect(saved).toHaveLength(release === '6387a379' ? 3 : 4);
+    // The earlier bindings show no applied commands, so they need that step of the upgrade.
     const binding = join(folder, 'kit.mjs');
-    writeFileSync(binding, readFileSync(binding, 'utf8').replace('read:', 'applied: false, read:'));
+    const code = readFileSync(binding, 'utf8');
+    if (!code.includes('applied: false'))
+      writeFileSync(binding, code.replace('read:', 'applied: false, read:'));
     const ran = runIn(folder, [process.execPath, '--input-type=module', '--eval', RUN_SCHEDULES]);
     expect(ran).toMatchObject({ code: 0 });
     expect(JSON.parse(ran.out)).toEqual(

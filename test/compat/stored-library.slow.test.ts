@@ -3,15 +3,15 @@
  * version 1 to version 2 of the state machine, with a snapshot of each. Then d was added, c was
  * removed, b changed its address, and all members were killed after further commands.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DivergenceError, PROTOCOLS, replicate, restore, StoreError } from 'lockstep-consensus';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { ProtocolName } from '../../src/replica/protocols/index.ts';
 import { Folder } from '../conformance/cli/support.ts';
-import { type Release, releasesSince } from './releases.ts';
-import { stamps, tallies } from './stored/later-machines.ts';
+import { type Release, releasesBetween, releasesSince } from './releases.ts';
+import { queue, stamps, tallies } from './stored/later-machines.ts';
 import { type Summary, second, secondAlone, summary } from './stored/notes.ts';
 import { rawCluster, runFor } from './stored/raw-cluster.ts';
 import { unpackedIn } from './stored/samples.ts';
@@ -39,6 +39,8 @@ interface Expected {
   readonly afterRestore: Omit<Summary, 'notes'>;
   readonly traceEvents: Readonly<Record<ProtocolName, number>>;
   readonly clusterIds: Readonly<Record<ProtocolName, string>>;
+  /** The voters and values of the raw nodes, if they differ from those of d55e0be5. */
+  readonly raw?: { readonly voters: readonly string[]; readonly values: readonly string[] };
 }
 
 const SAMPLES: readonly Expected[] = [
@@ -75,6 +77,19 @@ const SAMPLES: readonly Expected[] = [
       'multi-paxos': '00000000000002-8d75d34f002c8059a5836e3c',
     },
   },
+  {
+    release: '6387a379',
+    last: { count: 21, hash: 201_636, notes: NOTES },
+    afterRestore: { count: 22, hash: 250_748 },
+    traceEvents: { raft: 185, 'pull-raft': 349, 'multi-paxos': 730 },
+    clusterIds: {
+      raft: '00000000000001-adee84b595936f0a78faf54e',
+      'pull-raft': '00000000000001-73f064436e3f5368d45ad935',
+      'multi-paxos': '00000000000003-6ec1c9eaca6be787cedada03',
+    },
+    // Here c has returned empty under its name.
+    raw: { voters: ['a', 'b', 'c', 'd'], values: ['one é', 'two', 'three'] },
+  },
 ];
 
 /** The last time in the samples of each release, which is in the year 2100. */
@@ -83,9 +98,16 @@ const LAST_TIMES: readonly (readonly [Release, number])[] = [
   ['443e568f', 4_102_444_800_248],
 ];
 
+/** The sum of the counts in the sample with quick digests. */
+const TALLIES: readonly (readonly [Release, number])[] = [
+  ['dd98f8b7', 81_000],
+  ['443e568f', 81_000],
+  ['6387a379', 88_000],
+];
+
 it('no release is left out', () => {
   expect(SAMPLES.map(({ release }) => release)).toEqual(releasesSince('d55e0be5'));
-  expect(LAST_TIMES.map(([release]) => release)).toEqual(releasesSince('dd98f8b7'));
+  expect(TALLIES.map(([release]) => release)).toEqual(releasesSince('dd98f8b7'));
 });
 
 async function restored(source: string, machine: typeof second = second): Promise<unknown> {
@@ -101,7 +123,9 @@ async function restored(source: string, machine: typeof second = second): Promis
   return member.read((state) => [summary(state), member.version]).finally(() => member.stop());
 }
 
-describe.each(SAMPLES)('$release', ({ release, last, afterRestore, traceEvents, clusterIds }) => {
+describe.each(SAMPLES)('$release', (sample) => {
+  const { release, last, afterRestore, traceEvents, clusterIds } = sample;
+  const { raw = { voters: VOTERS, values: ['one é', 'two'] } } = sample;
   const unpacked = (name: string): string => unpackedIn(scratch, release, name);
 
   describe.each(PROTOCOLS)('%s', (protocol) => {
@@ -149,19 +173,22 @@ describe.each(SAMPLES)('$release', ({ release, last, afterRestore, traceEvents, 
         JSON.parse(readFileSync(join(unpacked('raw'), `${protocol}.json`), 'utf8')),
       );
       runFor(all, 10_000);
-      all.find(({ node }) => node.status().role === 'leader')?.node.propose('three');
+      all.find(({ node }) => node.status().role === 'leader')?.node.propose('new');
       runFor(all, 3000);
       const found = all.map(({ name, values, node }) => [
         name,
         values,
         node.status().voters.toSorted(),
       ]);
-      expect(found).toEqual(VOTERS.map((name) => [name, ['one é', 'two', 'three'], VOTERS]));
+      expect(found.toSorted()).toEqual(
+        raw.voters.map((name) => [name, [...raw.values, 'new'], raw.voters]),
+      );
     });
 
     it('trace logs with a removal still pass validation', async () => {
-      const logs = ['a', 'b', 'c'].map((name) => `${protocol}-${name}.ndjson`);
-      const { code, out } = await new Folder(unpacked('trace')).run([
+      const folder = unpacked('trace');
+      const logs = readdirSync(folder).filter((file) => file.startsWith(protocol));
+      const { code, out } = await new Folder(folder).run([
         'validate',
         ...logs,
         '--json',
@@ -206,15 +233,22 @@ describe.each(SAMPLES)('$release', ({ release, last, afterRestore, traceEvents, 
       return member.read(summary).finally(() => member.stop());
     }
 
-    it.each([
-      ['restored', { ...afterRestore, notes: { ...NOTES, n50: 'after the restore' } }],
-      ['began-at-version-2', { count: 1, hash: 222, notes: { n5: 'first' } }],
-    ])(
-      'starts from the folder %s without version 1 of the state machine',
-      async (name, expected) => {
-        expect(await stateAfterStart(await optionsFor(name), false)).toEqual(expected);
-      },
-    );
+    it('starts from a restored folder without version 1 of the state machine', async () => {
+      expect(await stateAfterStart(await optionsFor('restored'), false)).toEqual({
+        ...afterRestore,
+        notes: { ...NOTES, n50: 'after the restore' },
+      });
+    });
+
+    if (!releasesBetween('d55e0be5', '443e568f').includes(release)) return;
+
+    it('starts from a folder that began at version 2', async () => {
+      expect(await stateAfterStart(await optionsFor('began-at-version-2'), false)).toEqual({
+        count: 1,
+        hash: 222,
+        notes: { n5: 'first' },
+      });
+    });
 
     it('refuses to start from an unfinished restore, which can be repeated', async () => {
       const options = await optionsFor('unfinished-restore');
@@ -233,16 +267,15 @@ describe.each(SAMPLES)('$release', ({ release, last, afterRestore, traceEvents, 
   });
 });
 
-describe.each(LAST_TIMES)('quick digests and stored times of %s', (release, lastTime) => {
-  const unpacked = (name: string): string => unpackedIn(scratch, release, name);
+async function newMember() {
+  const data = mkdtempSync(join(scratch, 'restored'));
+  return { ...QUIET, name: 'z', members: await addresses('z'), cluster: 'restored', data };
+}
 
-  async function newMember() {
-    const data = mkdtempSync(join(scratch, 'restored'));
-    return { ...QUIET, name: 'z', members: await addresses('z'), cluster: 'restored', data };
-  }
-
-  it('quick digests accept the same apply(), and expose a changed one', async () => {
-    const data = join(unpacked('single'), 'quick-digests');
+it.each(TALLIES)(
+  'the quick digests of %s accept the same apply(), and expose a changed one',
+  async (release, sum) => {
+    const data = join(unpackedIn(scratch, release, 'single'), 'quick-digests');
     const options = await newMember();
     await expect(restore(data, { ...options, ...tallies(2) })).rejects.toThrow(DivergenceError);
 
@@ -254,8 +287,38 @@ describe.each(LAST_TIMES)('quick digests and stored times of %s', (release, last
       bootstrap: false,
     });
     const counts = await member.read((state) => [...state.values()]).finally(() => member.stop());
-    expect([counts.length, counts.reduce((a, b) => a + b)]).toEqual([1100, 81_000]);
+    expect([counts.length, counts.reduce((a, b) => a + b)]).toEqual([1100, sum]);
+  },
+);
+
+describe.each(releasesSince('6387a379'))('the digests of the order of arrays of %s', (release) => {
+  const ITEMS = ['one', 'two', 'three'];
+
+  it('a folder starts with the same apply(), and exposes one that changes the order', async () => {
+    const data = join(unpackedIn(scratch, release, 'single'), 'ordered');
+    const options = await newMember();
+    await expect(restore(data, { ...options, ...queue('unshift') })).rejects.toThrow(
+      DivergenceError,
+    );
+    const member = await replicate({ ...options, ...queue('push'), cluster: 'single', data });
+    expect(await member.read(({ items }) => [...items]).finally(() => member.stop())).toEqual(
+      ITEMS,
+    );
   });
+
+  it('an export is restored with the same codec, and exposes one that changes the order', async () => {
+    const file = join(unpackedIn(scratch, release, 'exported'), 'ordered.snapshot');
+    const sorting = queue('push', (items) => items.toSorted());
+    await expect(restore(file, { ...(await newMember()), ...sorting })).rejects.toThrow(StoreError);
+    const member = await restore(file, { ...(await newMember()), ...queue('push') });
+    expect(await member.read(({ items }) => [...items]).finally(() => member.stop())).toEqual(
+      ITEMS,
+    );
+  });
+});
+
+describe.each(LAST_TIMES)('the stored times of %s', (release, lastTime) => {
+  const unpacked = (name: string): string => unpackedIn(scratch, release, name);
 
   it('the time of an exported snapshot does not go back', async () => {
     const file = join(unpacked('exported'), 'year-2100.snapshot');

@@ -16,7 +16,7 @@ import {
 import { afterAll, describe, expect, it } from 'vitest';
 import type { RunningNode } from '../../src/node/store/start-node.ts';
 import { Folder } from '../conformance/cli/support.ts';
-import { type Release, releasesSince } from './releases.ts';
+import { type Release, releasesBetween, releasesSince } from './releases.ts';
 import { type Contents, contentsOf } from './stored/contents.ts';
 import { unpackedIn } from './stored/samples.ts';
 import { addresses, NAMES, QUIET, withClient, withServers } from './stored/servers.ts';
@@ -170,10 +170,11 @@ describe("the library's data from release bb10dfab, which migrated the notes to 
 });
 
 function stringsOf(release: Release): Contents {
+  const texts: Partial<Record<Release, string>> = { '8a0980c2': 'kept', '6387a379': 'soon' };
   return {
     [btoa('Apple')]: ['string', btoa('red'), -1],
     [btoa('bytes')]: ['string', btoa('\0\xff'), -1],
-    [btoa('later')]: ['string', btoa(release === '8a0980c2' ? 'kept' : 'x'), 4_102_444_800_000],
+    [btoa('later')]: ['string', btoa(texts[release] ?? 'x'), 4_102_444_800_000],
   };
 }
 
@@ -207,11 +208,14 @@ const STORE_IDS: Readonly<Partial<Record<Release, unknown>>> = {
   d55e0be5: '00000000000002-baed32c332b35b213b464c34',
   dd98f8b7: '00000000000001-d904af0cf64bf323ac8fc673',
   '443e568f': '00000000000001-045f2fe20dc8406ef11161fe',
+  '6387a379': '00000000000001-345560b8d449016769f995e1',
 };
 
 describe.each(releasesSince('8a0980c2'))('the store of release %s', (release) => {
+  const voters = release === '6387a379' ? ['n1', 'n3', 'n4'] : NAMES;
+
   it('servers recover keys of every type, and accept new writes', () =>
-    withServers(unpacked(release, 'store'), NAMES, async (nodes) => {
+    withServers(unpacked(release, 'store'), voters, async (nodes) => {
       for (const node of nodes) await expectAllTypes(node, release);
       expect(await withClient(nodes[0], (redis) => redis.incr('visits'))).toBe(43);
       const ids = (): readonly unknown[] => nodes.map(({ server }) => server.status().clusterId);
@@ -252,14 +256,15 @@ it.each(releasesSince('8a0980c2'))(
   (release) => expectWholeGrid(unpacked(release, 'checkpoint'), RESUME),
 );
 
-describe.each(releasesSince('443e568f'))('the checkpoints of release %s', (release) => {
-  it('the model checker resumes a search whose states are on disk', () =>
-    expectWholeGrid(unpacked(release, 'checkpoint-on-disk'), RESUME));
+it('the model checker resumes a search whose states release 443e568f kept on disk', () =>
+  expectWholeGrid(unpacked('443e568f', 'checkpoint-on-disk'), RESUME));
 
-  it.each([
-    ['checkpoint', 'states'],
-    ['checkpoint-on-disk', 'fingerprints-0'],
-  ])('the sample %s is refused if one bit of its file %s has changed', async (sample, name) => {
+it.each([
+  ...releasesSince('443e568f').map((release) => [release, 'checkpoint', 'states'] as const),
+  ['443e568f', 'checkpoint-on-disk', 'fingerprints-0'] as const,
+])(
+  'the sample %s/%s is refused if one bit of its file %s has changed',
+  async (release, sample, name) => {
     const folder = unpacked(release, sample);
     const file = join(folder, 'saved', 'a', name);
     writeFileSync(
@@ -270,10 +275,10 @@ describe.each(releasesSince('443e568f'))('the checkpoints of release %s', (relea
       code: 1,
       err: expect.stringMatching(`is damaged: .*${name}`),
     });
-  });
-});
+  },
+);
 
-it.each(releasesSince('d55e0be5'))(
+it.each(releasesBetween('d55e0be5', '443e568f'))(
   'a cache that release %s wrote may be ignored, but does not change the answer',
   (release) => expectWholeGrid(unpacked(release, 'cache'), ['--cache', 'saved']),
 );

@@ -31,3 +31,37 @@ export const stamps = {
     result: time,
   }),
 };
+
+/** Keeps its items in a private field. */
+class Queue {
+  readonly #items: string[];
+
+  constructor(items: string[]) {
+    this.#items = items;
+  }
+
+  get items(): string[] {
+    return this.#items;
+  }
+}
+
+/**
+ * Both ways to add give the same items, and `apply` has no result, so only the digests of the order
+ * can expose a change. The samples were written with `push`, and a codec that keeps the order.
+ */
+export function queue(add: 'push' | 'unshift', arrange = (items: string[]): string[] => items) {
+  return {
+    initial: new Queue([]),
+    apply(state: Queue, item: string): { state: Queue } {
+      state.items[add](item);
+      return { state };
+    },
+    codec: {
+      state: {
+        encode: ({ items }: Queue): string[] => [...items],
+        decode: (items: string[]): Queue => new Queue(arrange(items)),
+        contents: (part: unknown): unknown => (part instanceof Queue ? part.items : undefined),
+      },
+    },
+  };
+}
