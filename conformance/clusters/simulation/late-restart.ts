@@ -31,6 +31,8 @@ export class LateRestart {
   private readonly lastIndex: number;
   private readonly restartDate: number;
   private readonly applied: Map<string, Applied> = new Map();
+  /** Among other voters, the slow clock may be no minority. */
+  private haveVotersChanged = false;
   readonly haveAllArrived: () => boolean;
 
   /** @param leader has at least three voters, so that one clock is a minority */
@@ -65,7 +67,9 @@ export class LateRestart {
   check(): void {
     for (const name of this.voters) {
       const group = groupAt(this.cluster, name, 0);
-      if (group === undefined || `${group.loop.view.voters}` !== `${this.voters}`) continue;
+      if (group === undefined) continue;
+      this.haveVotersChanged ||= `${group.loop.view.voters}` !== `${this.voters}`;
+      if (this.haveVotersChanged) return;
       const { machine } = group;
       const before = this.applied.get(name);
       this.applied.set(name, { index: machine.applied(), commands: machine.commands() });

@@ -172,7 +172,7 @@ export class Directory {
     this.users.peers.announce();
     this.users.server.fail(
       new SecondClusterError(
-        `${reason}. Then delete the file ${SECOND_CLUSTER} in each data directory that has it, and start again`,
+        `${reason}. A server of this cluster starts again only if you delete the file ${SECOND_CLUSTER} in its data directory`,
       ),
     );
   }
