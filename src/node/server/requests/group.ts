@@ -72,7 +72,6 @@ interface Surveyor {
 /** A follower applies committed entries when a timer ticks, or when there are this many. */
 const MAX_BEHIND = 64;
 const MAX_ORIGINS = 100_000;
-const END_OF_TIME = Number.MAX_SAFE_INTEGER;
 
 const NO_MEMBER = 'it was not executed: this server is no longer a member of the cluster';
 
@@ -484,7 +483,8 @@ export class Group<V, O, R> {
     const { machine, settings, group, send } = this.p;
     let response: R;
     try {
-      if (machine.isEarly(op, time ?? END_OF_TIME)) return time === undefined;
+      if (time === undefined && machine.dependsOnTime(op)) return true;
+      if (time !== undefined && machine.isEarly(op, time)) return false;
       response = machine.query(op, time);
     } catch (error) {
       const failure = `the query threw ${String(error)}`;

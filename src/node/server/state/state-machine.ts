@@ -136,6 +136,12 @@ export class Replicated<V, O, R> {
     return this.app.isEarly?.(value, op, known, Math.max(known, clock)) === true;
   }
 
+  /** Whether a read would get another response once enough time has passed. */
+  dependsOnTime(op: O): boolean {
+    const last = this.query(op, Number.MAX_SAFE_INTEGER);
+    return JSON.stringify(this.query(op)) !== JSON.stringify(last);
+  }
+
   /** @param time the current time of the log's clock */
   query(op: O, clock = 0): R {
     const { value, time: known } = this.live.machine;

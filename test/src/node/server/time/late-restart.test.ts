@@ -79,9 +79,10 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(ask(get('lock'))).toMatchObject(ABSENT);
   });
 
-  it('only the reads of expiring keys wait, until the wrong clock is corrected', () => {
+  it('only the reads that depend on the time wait, until the wrong clock is corrected', () => {
     const { machines, ask } = restarted(protocol);
     expect([ask(get('lasting')), ask(get('brief'))]).toMatchObject([PRESENT, WAITED]);
+    expect(ask({ type: 'time', key: 'lasting' })).toMatchObject(WAITED);
     machines.setClock('n2', { ahead: 0 });
     expect(ask(get('brief'))).toMatchObject(ABSENT);
   });
