@@ -45,6 +45,13 @@ groups:
         annotations:
           summary: "The snapshot for {{ $labels.instance }} makes no progress."
           description: Check the network and the disk of this server.
+      - alert: LockstepSnapshotFailing
+        expr: lockstep_group_snapshot_failing == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot save its state, so its data directory grows."
+          description: The "snapshot-failed" event in the log gives the reason.
       - alert: LockstepRolledBack
         expr: lockstep_group_rolled_back == 1
         labels: { severity: critical }

@@ -1,10 +1,12 @@
-import type { Digest } from '../server/checksums/digester.ts';
-import { cloneJson } from '../server/values/json.ts';
+import type { Digest, Hash } from '../server/checksums/digester.ts';
+import { jsonCopy } from '../server/values/json.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { checksumOf, mix } from './checksum.ts';
-import { InvalidValueError } from './errors.ts';
+import { deepCopy } from './deep-copy.ts';
+import { unsavable } from './errors.ts';
+import { withKnownValues } from './known-values.ts';
 import type { Codec } from './machine.ts';
-import { restored } from './same-state.ts';
+import { compared } from './same-state.ts';
 import { valueChecksumOf } from './value-checksum.ts';
 
 /** Hashes a value that has a codec, with and without the defaults that `decode` adds. */
@@ -15,53 +17,97 @@ import { valueChecksumOf } from './value-checksum.ts';
  */
 const SMALL = 1000;
 
-/** See `Digest` for `digest` and `exact`. */
-interface Hashes {
+/** See `Hashes` in digester.ts for `digest`, `exact` and `lenient`. */
+interface ValueHashes {
   readonly digest: number;
   readonly exact: number;
+  readonly lenient: number;
   /** The number of values in the encoded data. */
   readonly size: number;
   readonly cost: number;
   readonly isReadable: boolean;
+  readonly isJson: boolean;
+  readonly hasKnownValues: boolean;
+}
+
+function* encodedChecksumOf(data: unknown): Steps<Digest | undefined> {
+  try {
+    return yield* checksumOf(data, 'encoded');
+  } catch {
+    return undefined;
+  }
 }
 
 /**
  * Where possible, the exact hash does not depend on the codec, so that a corrected codec raises no
  * alarm.
  * @param data the output of `encode`
+ * @throws TypeError if the value cannot be read, and the data is not JSON
  */
-export function* hashesOf<T>(value: T, data: unknown, codec: Codec<T>): Steps<Hashes> {
-  const { digest, cost: size } = yield* checksumOf(data, 'encoded');
-  const own = yield* valueChecksumOf(value, codec.contents);
-  const found = { digest, size, cost: size + own.cost, isReadable: own.digest !== undefined };
-  if (own.digest === undefined)
-    return { ...found, exact: (yield* checksumOf(data, 'plain')).digest };
+export function* hashesOf<T>(value: T, data: unknown, codec: Codec<T>): Steps<ValueHashes> {
+  const encoded = yield* encodedChecksumOf(data);
+  const { digest = 0, cost: size = 0 } = encoded ?? {};
+  let hasKnownValues = false;
+  const contents = withKnownValues(codec.contents, () => {
+    hasKnownValues = true;
+  });
+  const lenient = yield* valueChecksumOf(value, contents);
+  const own = hasKnownValues ? yield* valueChecksumOf(value, codec.contents) : lenient;
+  let exact = own.digest ?? (yield* checksumOf(data, 'plain')).digest;
   // Only the encoded data tells one class or function from another.
-  return { ...found, exact: own.hasCode ? mix(own.digest, digest) >>> 0 : own.digest };
+  if (own.digest !== undefined && own.hasCode) exact = mix(exact, digest) >>> 0;
+  return {
+    digest,
+    exact,
+    lenient: lenient.digest ?? exact,
+    size,
+    cost: size + lenient.cost + (hasKnownValues ? own.cost : 0),
+    isReadable: lenient.digest !== undefined,
+    isJson: encoded !== undefined,
+    hasKnownValues,
+  };
+}
+
+/** @param again the hashes of the state as a snapshot would restore it */
+export function digestOf(own: ValueHashes, again: ValueHashes, hasContents: boolean): Digest {
+  const hash = (kind: 'digest' | 'exact' | 'lenient'): Hash => ({
+    digest: own[kind],
+    ...(again[kind] !== own[kind] && { reloaded: again[kind] }),
+  });
+  return {
+    ...hash('digest'),
+    exact: hash('exact'),
+    lenient: { ...hash('lenient'), isNeeded: own.hasKnownValues, hasContents },
+    cost: again === own ? own.cost : own.cost + 2 * again.cost,
+  };
 }
 
 /**
+ * A state that its codec does not restore still gets a checksum, because its servers go on. They
+ * then agree if their decoded copies do, since the lost part may be a mere cache.
  * @param isFull whether to hash the state also as a snapshot would restore it
- * @throws InvalidValueError if a full checksum finds that a snapshot would not restore the state
+ * @param lost is told of a part that the codec loses
+ * @returns `undefined` if only that codec could hash the state
+ * @throws if the codec throws
  */
-export function* checksumWith<S>(codec: Codec<S>, state: S, isFull: boolean): Steps<Digest> {
+export function* checksumWith<S>(
+  codec: Codec<S>,
+  state: S,
+  isFull: boolean,
+  lost: (error: Error) => void,
+): Steps<Digest | undefined> {
+  const hasContents = codec.contents !== undefined;
   const data = codec.encode(state);
-  const { digest, exact, size, cost, isReadable } = yield* hashesOf(state, data, codec);
-  const own = { digest, exact: { digest: exact }, cost };
-  if (!isFull && size >= SMALL && isReadable) return { ...own, isQuick: true };
-  try {
-    const { copy } = restored(state, codec, 'state', cloneJson(data));
-    yield;
-    const again = yield* hashesOf(copy, codec.encode(copy), codec);
-    return {
-      digest,
-      ...(again.digest !== digest && { reloaded: again.digest }),
-      exact: { digest: exact, ...(again.exact !== exact && { reloaded: again.exact }) },
-      cost: cost + 2 * again.cost,
-    };
-  } catch (error) {
-    if (error instanceof InvalidValueError) throw error;
-    // A snapshot reports a `decode` that fails.
-    return own;
-  }
+  const own = yield* hashesOf(state, data, codec);
+  if (!isFull && own.size >= SMALL && own.isReadable)
+    return { ...digestOf(own, own, hasContents), isQuick: true };
+  const json = jsonCopy(data, 'state');
+  const copy = codec.decode(json.fault === undefined ? json.copy : deepCopy(data));
+  const { fault } = compared(state, copy, codec.contents, 'state');
+  if (fault !== undefined && own.isJson) lost(unsavable(fault));
+  const isSuspect = fault !== undefined || !own.isJson;
+  if (isSuspect && !own.isReadable) return undefined;
+  yield;
+  const again = yield* hashesOf(copy, codec.encode(copy), codec);
+  return { ...digestOf(own, again, hasContents), isSuspect };
 }

@@ -72,6 +72,14 @@ export class InvalidValueError extends ReplicationError {
   }
 }
 
+/** Explains a failure of a state's codec to the operator. */
+export function unsavable({ path, message }: Fault, cause?: unknown): InvalidValueError {
+  const advice =
+    'All commands are kept. Correct the codec, give it a function `contents` if this part is only a cache or an inner layout, or remove the value with a command (see "Codecs" in docs/library.md)';
+  const fault = { path, message: `the state cannot be saved: ${message}. ${advice}` };
+  return new InvalidValueError(fault, false, cause === undefined ? {} : { cause });
+}
+
 /** The function passed to `read` threw. `cause` is what it threw. */
 export class QueryError extends ReplicationError {
   constructor(cause: unknown) {

@@ -3,6 +3,8 @@ import { UnreadableError } from '../server/contract/application.ts';
 import { OptionError } from '../server/contract/options.ts';
 import { cloneJson, frozenCopy, isPlain } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
+import { deepCopy } from './deep-copy.ts';
+import { WriteCheck } from './ignored-writes.ts';
 import type { Box, Codec, Machine } from './machine.ts';
 import { restored } from './same-state.ts';
 
@@ -109,18 +111,26 @@ export class Lineage<S, C> {
    */
   preview(box: Box<S>): S {
     if ((box.version ?? 1) === this.latest) return box.state;
-    const preview = this.previews.get(box) ?? this.migrated(this.copied(box), this.latest);
+    const copy = (): Box<S> => this.copied(box) ?? { ...box, state: deepCopy(box.state) };
+    const preview = this.previews.get(box) ?? this.migrated(copy(), this.latest);
     this.previews.set(box, preview);
     return preview.state;
   }
 
   /**
    * Passes a state through its codec, if it has one. `migrate` may change such a state in place.
-   * @throws InvalidValueError if the codec does not restore the state
+   * Returns `undefined` if the codec does not restore the state. The migration must still run,
+   * because the new version may be the one that corrects the codec.
    */
-  copied(box: Box<S>): Box<S> {
+  copied(box: Box<S>): Box<S> | undefined {
     const codec = this.at(box.version).codec?.state;
-    return codec === undefined ? box : { ...box, state: restored(box.state, codec, 'state').copy };
+    try {
+      return codec === undefined
+        ? box
+        : { ...box, state: restored(box.state, codec, 'state').copy };
+    } catch {
+      return undefined;
+    }
   }
 
   private migrate(state: S, version: number): S {
@@ -128,9 +138,13 @@ export class Lineage<S, C> {
     const isFrozen = machine.codec?.state === undefined;
     try {
       // Frozen parts must not get into a state that `apply` changes in place.
-      const old =
-        !isFrozen && this.at(version - 1).codec?.state === undefined ? cloneJson(state) : state;
+      const wasFrozen = this.at(version - 1).codec?.state === undefined;
+      const old = !isFrozen && wasFrozen ? cloneJson(state) : state;
       const next = machine.migrate === undefined ? old : machine.migrate(asGiven(old));
+      if (machine.migrate !== undefined && isFrozen && wasFrozen)
+        new WriteCheck('migrate', machine.migrate).repeat(old, (view) =>
+          machine.migrate?.(asGiven(view)),
+        );
       const checked = isFrozen || next === undefined ? frozenCopy(next, 'state') : { copy: next };
       if (checked.fault !== undefined) throw new TypeError(checked.fault.message);
       return asGiven(checked.copy);

@@ -10,7 +10,7 @@ import {
 import { messageOf } from '../server/world/errors.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';
-import { Thawed } from './thawed.ts';
+import { FROZEN, type WriteCheck } from './ignored-writes.ts';
 
 /** A user's state machine, and the execution of its commands. */
 
@@ -26,9 +26,13 @@ import { Thawed } from './thawed.ts';
  *   several times as long, because each one also decodes the state.
  * - If `apply` changes an object that the state refers to twice, `decode` must make it one object
  *   again.
- * - `#private` fields, closures, a `WeakMap`, and accessors outside a class cannot be compared, and
- *   count as lost. Use ordinary properties and methods, or give the codec a function `contents`,
- *   such as `(x) => (x instanceof Queue ? x.toArray() : undefined)`.
+ * - A `Buffer` equals a `Uint8Array` with the same bytes. An error's `stack` does not count, nor the
+ *   `lastIndex` of a regular expression that is not sticky, nor the freezing of a collection.
+ * - The values of Luxon, Moment, Temporal, big.js, decimal.js, bignumber.js and lru-cache are
+ *   compared by their meaning. A date's zone and chosen locale count.
+ * - Other `#private` fields, closures, a `WeakMap`, and accessors outside a class cannot be
+ *   compared, and count as lost. Use ordinary properties and methods, or give the codec a function
+ *   `contents`, such as `(x) => (x instanceof Queue ? x.toArray() : undefined)`.
  */
 export interface Codec<T> {
   encode(value: T): unknown;
@@ -225,24 +229,6 @@ export function tooLong(
     : undefined;
 }
 
-/**
- * Runs `apply` again on an unfrozen copy, to detect writes that JavaScript silently ignores outside
- * strict mode.
- * @throws TypeError
- */
-export function checkIgnoredWrites<S, C>(
-  machine: Machine<S, C>,
-  state: S,
-  data: unknown,
-  time: number,
-): void {
-  const thawed = new Thawed();
-  machine.apply(thawed.copyOf(state), decoded(cloneJson(data), machine.codec?.command), { time });
-  if (thawed.isChanged()) throw new TypeError(`apply changes its argument (${FROZEN})`);
-}
-
-const FROZEN = 'the state is frozen: return a changed copy';
-
 /** @throws Error if `apply` throws anything but a RejectedError, or returns no state */
 function execute<S, C>(
   machine: Machine<S, C>,
@@ -279,14 +265,14 @@ function execute<S, C>(
 
 /**
  * Applies commands until their results are too long for one answer.
- * @param recheck called for each command that left the state unchanged
+ * @param check absent if the state is not frozen
  */
 export function* executeBatch<S, C>(
   machine: Machine<S, C>,
   before: Box<S>,
   commands: readonly unknown[],
   time: number,
-  recheck: (state: S, data: unknown) => void,
+  check: WriteCheck | undefined,
 ): Steps<{ readonly value: Box<S>; readonly response: readonly Outcome[] }> {
   let value = before;
   let total = 0;
@@ -294,8 +280,13 @@ export function* executeBatch<S, C>(
   for (const data of commands) {
     if (total >= MAX_VALUE) break;
     yield;
+    // `apply` may change its command.
+    const unchanged = check?.isDue(value.state) ? { data: cloneJson(data) } : undefined;
     const [after, outcome] = execute(machine, value, data, time);
-    if (after !== value && after.state === value.state) recheck(after.state, data);
+    if (unchanged !== undefined && after !== value)
+      check?.repeat(value.state, (view) =>
+        machine.apply(view, decoded(unchanged.data, machine.codec?.command), { time }),
+      );
     const length = JSON.stringify(outcome.result)?.length ?? 0;
     const invalid = tooLong('result', length);
     response.push(invalid === undefined ? outcome : { invalid, isApplied: true });

@@ -63,6 +63,11 @@ export interface MemberStatus {
   readonly term: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
+  /**
+   * Why this server cannot save its state. It keeps all commands meanwhile, so its data directory
+   * and the time for a restart grow.
+   */
+  readonly snapshotFailure?: string;
 }
 
 export interface MemberEvents<S> {
@@ -140,7 +145,8 @@ export interface Member<S, C, R = undefined> {
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
   /**
    * Saves the whole state in this server's data directory, and drops the log before it. Gives the
-   * index of the snapshot's last entry.
+   * index of the snapshot's last entry. It fails with `InvalidValueError` if the codec does not
+   * restore the state, and the server goes on.
    */
   snapshot(options?: CallOptions): Promise<number>;
   /**
@@ -285,6 +291,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       voters = [],
       learners = [],
     } = this.seen?.view ?? {};
+    const snapshotFailure = this.host.server.firstGroup.snapshots.failure?.message;
     return {
       role,
       leader,
@@ -292,6 +299,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       voters: [...voters],
       learners: [...learners],
       ...(syncSource !== undefined && { syncSource }),
+      ...(snapshotFailure !== undefined && { snapshotFailure }),
     };
   }
 
@@ -364,7 +372,9 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   async snapshot(options: CallOptions = {}): Promise<number> {
     await this.look(options, () => {});
     return this.call(options, (settle) => {
-      const cancel = this.host.server.firstGroup.snapshots.request((index) => settle(() => index));
+      const cancel = this.host.server.firstGroup.snapshots.request((result) =>
+        settle(typeof result === 'number' ? () => result : fails(result)),
+      );
       return {
         giveUp: cancelling(cancel, true),
         reason: () => 'the snapshot is not finished; a large state needs a longer timeout',

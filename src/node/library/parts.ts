@@ -134,14 +134,22 @@ function isIterator(x: object): boolean {
   return Symbol.iterator in x && 'next' in x && classOf(x) === undefined;
 }
 
+function customPrototypesOf(x: object): readonly object[] {
+  return prototypesOf(x).filter((prototype) => !isBuiltIn(prototype));
+}
+
+/** Whether a user's class keeps data of this object outside its properties. */
+export function hasPrivateData(x: object): boolean {
+  return hiddenIn(customPrototypesOf(x).map(sourceOf).join('\n')) !== undefined;
+}
+
 function newForm(x: object): Form {
   const sealed = isPlain(x) ? PLAIN : sealedForm(x);
   if (sealed !== undefined) return sealed;
   const builtIn = builtInForm(x);
-  const prototypes = prototypesOf(x);
-  const custom = prototypes.filter((prototype) => !isBuiltIn(prototype));
+  const custom = customPrototypesOf(x);
   const problem =
-    builtIn === undefined && (custom.length < prototypes.length || isIterator(x))
+    builtIn === undefined && (custom.length < prototypesOf(x).length || isIterator(x))
       ? 'does not show its contents'
       : hiddenIn(custom.map(sourceOf).join('\n'));
   return {
@@ -168,6 +176,8 @@ export function formOf(x: object): Form {
 function classOf(x: object): string | undefined {
   const prototype: object | null = Object.getPrototypeOf(x);
   if (prototype === null || isPlain(x)) return 'Object';
+  // The type `Uint8Array` includes buffers, so a correct codec may return either for the other.
+  if (prototype === Buffer.prototype) return 'Uint8Array';
   return Object.hasOwn(prototype, 'constructor') ? prototype.constructor.name : undefined;
 }
 

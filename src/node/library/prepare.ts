@@ -1,29 +1,27 @@
 import { assert } from '../../core/index.ts';
-import type { Digester } from '../server/checksums/digester.ts';
+import type { Digester, Hashes } from '../server/checksums/digester.ts';
 import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
 import { cloneJson } from '../server/values/json.ts';
 import { runAll, type Steps } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
 import { checksumOf, mix } from './checksum.ts';
-import { checksumWith, hashesOf } from './codec-checksum.ts';
+import { checksumWith, digestOf, hashesOf } from './codec-checksum.ts';
 import { InvalidValueError } from './errors.ts';
+import { WriteCheck } from './ignored-writes.ts';
 import { Lineage } from './lineage.ts';
 import {
   type Box,
   type Codec,
-  checkIgnoredWrites,
   executeBatch,
   type Machine,
   type Outcome,
   tooLong,
 } from './machine.ts';
-import { initialText, loaded, loaderOf, saved, unsavable } from './saving.ts';
+import { initialText, loaded, loaderOf, saved } from './saving.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
 
 const MAX_INITIAL = 2 ** 24;
-/** How many commands `checkIgnoredWrites` checks at most. */
-const MAX_RECHECKS = 10;
 
 type App<S> = Required<
   Omit<EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>, 'isEarly' | 'size' | 'initialTime'>
@@ -61,7 +59,7 @@ function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): B
   const old = before.isLocal ? begun(initial, lineage) : before;
   // The next codec may not add the same defaults, so all servers add them now.
   const box = lineage.migrated(
-    (floor ?? 1) > (old.version ?? 1) ? lineage.copied(old) : old,
+    (floor ?? 1) > (old.version ?? 1) ? (lineage.copied(old) ?? old) : old,
     version,
   );
   if (box === before) return box;
@@ -70,16 +68,16 @@ function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): B
 }
 
 function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeInSteps'] {
-  let rechecks = MAX_RECHECKS;
+  const checks = lineage.machines.map(({ apply, codec }) =>
+    codec?.state === undefined ? new WriteCheck('apply', apply) : undefined,
+  );
   let hasWarned = false;
   return function* (before, batch, time) {
     if (headerOf(batch).version < (before.floor ?? 1)) return { value: before, response: [] };
     const box = advanced(before, batch, lineage);
     const machine = lineage.at(box.version);
-    const executed = yield* executeBatch(machine, box, batch.slice(1), time, (state, command) => {
-      if (machine.codec?.state === undefined && rechecks-- > 0)
-        checkIgnoredWrites(machine, state, command, time);
-    });
+    const check = checks[lineage.machines.indexOf(machine)];
+    const executed = yield* executeBatch(machine, box, batch.slice(1), time, check);
     // A replay has no caller to tell, and a data directory of an earlier release has no checksums.
     const fault = hasWarned
       ? undefined
@@ -95,12 +93,10 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
 }
 
 /** @param data the result as JSON data */
-function* resultHashes(
-  data: unknown,
-  codec: Codec<unknown> | undefined,
-): Steps<{ readonly digest: number; readonly exact?: number }> {
-  if (codec === undefined) return { digest: (yield* checksumOf(data, 'plain')).digest };
-  return yield* hashesOf(codec.decode(cloneJson(data)), data, codec);
+function* resultHashes(data: unknown, codec: Codec<unknown> | undefined): Steps<Hashes> {
+  if (codec === undefined) return yield* checksumOf(data, 'plain');
+  const hashes = yield* hashesOf(codec.decode(cloneJson(data)), data, codec);
+  return digestOf(hashes, hashes, codec.contents !== undefined);
 }
 
 function digesterOf<S, C>(
@@ -113,32 +109,33 @@ function digesterOf<S, C>(
       const codec = lineage.at(version).codec?.result;
       let sum = 0;
       let exact = 0;
+      const lenient = { digest: 0, isNeeded: false, hasContents: codec?.contents !== undefined };
       for (const { result, rejected, invalid, isApplied } of outcomes) {
         // The wording of a refusal may change.
         const isRefused = rejected !== undefined || (invalid !== undefined && isApplied !== true);
-        const hashes =
+        const hashes: Hashes =
           result === undefined ? { digest: Number(isRefused) } : yield* resultHashes(result, codec);
         sum = mix(sum, hashes.digest);
-        exact = mix(exact, hashes.exact ?? hashes.digest);
+        exact = mix(exact, (hashes.exact ?? hashes).digest);
+        lenient.digest = mix(lenient.digest, (hashes.lenient ?? hashes).digest) >>> 0;
+        lenient.isNeeded ||= hashes.lenient?.isNeeded === true;
       }
-      return { digest: sum >>> 0, ...(codec && { exact: { digest: exact >>> 0 } }) };
+      return { digest: sum >>> 0, ...(codec && { exact: { digest: exact >>> 0 }, lenient }) };
     },
-    *state({ state, version, isLocal }, isFull) {
+    *state({ state, version, isLocal }, isFull, lost = () => {}) {
       if (isLocal) return { digest: 0, cost: 0 };
       const codec = lineage.at(version).codec?.state;
       if (codec === undefined) return yield* checksumOf(state, 'frozen');
       try {
-        const digest = yield* checksumWith(codec, state, isFull || lineage.isChangedByLoading);
-        lineage.isChangedByLoading ||= (digest.reloaded ?? digest.exact?.reloaded) !== undefined;
-        return digest;
-      } catch (error) {
-        if (error instanceof InvalidValueError) throw unsavable(error);
-        // A snapshot reports a codec that fails. Without a checksum, the corrected codec raises no
+        const found = yield* checksumWith(codec, state, isFull || lineage.isChangedByLoading, lost);
+        lineage.isChangedByLoading ||= (found?.reloaded ?? found?.lenient?.reloaded) !== undefined;
+        return found;
+      } catch {
+        // A snapshot reports a codec that throws. Without a checksum, the corrected codec raises no
         // alarm.
         return undefined;
       }
     },
-    isFaultOfCodec: (error) => error instanceof InvalidValueError,
     isChangedByLoading: () => lineage.isChangedByLoading,
     isImmutable: ({ version }) => lineage.at(version).codec?.state === undefined,
     warn: (reason) => warn('digests-differ', reason),

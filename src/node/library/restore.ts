@@ -13,7 +13,7 @@ import type { Apply, Box, Inferred, Machine, Next, ResultOf } from './machine.ts
 import type { Member } from './member.ts';
 import { type Prepared, prepare } from './prepare.ts';
 import { type MemberOptions, serverOptions, startMember, warnerOf } from './replicate.ts';
-import { checksumOfLoaded } from './saving.ts';
+import { checksumsOfLoaded } from './saving.ts';
 import { readSnapshotFile } from './snapshot-file.ts';
 
 /** Bootstraps a new cluster with the state of an old one. */
@@ -39,7 +39,11 @@ async function readExport<S, C>(
 ): Promise<Salvaged<Box<S>>> {
   const file = await inBackupDirectory(path, () => readSnapshotFile(path, app.loader()));
   const { digest, value } = file;
-  if (app.digester.isOn && digest !== undefined && digest !== checksumOfLoaded(value, lineage))
+  if (
+    app.digester.isOn &&
+    digest !== undefined &&
+    !checksumsOfLoaded(value, lineage).includes(digest)
+  )
     throw new StoreError(
       `${path}: the codec gives another state than the one that was exported. Restore with the earlier codec, or with digests: false if the change is intended`,
     );

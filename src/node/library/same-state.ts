@@ -1,6 +1,7 @@
 import { asGiven } from '../../core/assert.ts';
 import { cloneJson, type Fault, step } from '../server/values/json.ts';
 import { InvalidValueError } from './errors.ts';
+import { withKnownValues } from './known-values.ts';
 import type { Codec } from './machine.ts';
 import { pairedByContents } from './pairing.ts';
 import { type Form, formOf, isObject, isSameClass } from './parts.ts';
@@ -223,12 +224,8 @@ interface Compared {
 }
 
 /** @param root the first part of a fault's path */
-export function compared(
-  state: unknown,
-  copy: unknown,
-  contents: Contents,
-  root: string,
-): Compared {
+export function compared(state: unknown, copy: unknown, ofCodec: Contents, root: string): Compared {
+  const contents = withKnownValues(ofCodec);
   const comparison = new Comparison(contents, true);
   const loss = comparison.run(state, copy);
   if (loss === undefined) return { fault: undefined, isChanged: comparison.isChanged };

@@ -7,7 +7,7 @@ import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
 import { runAll } from '../server/world/steps.ts';
 import { hashesOf } from './codec-checksum.ts';
-import { InvalidValueError } from './errors.ts';
+import { InvalidValueError, unsavable } from './errors.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
@@ -65,15 +65,6 @@ export function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | u
   return state.fault === undefined ? { state: asGiven(state.copy) } : undefined;
 }
 
-/** Explains a failure of a state's codec to the operator. */
-export function unsavable(cause: unknown): InvalidValueError {
-  const path = cause instanceof InvalidValueError ? cause.path : 'state';
-  const advice =
-    'The log is kept. Correct the codec, and start the server again (see "Codecs" in docs/library.md)';
-  const message = `the state cannot be saved: ${messageOf(cause)}. ${advice}`;
-  return new InvalidValueError({ path, message }, false, { cause });
-}
-
 /**
  * Splits a state that has a codec, and checks that the pieces restore it. It cannot pause, because
  * `apply` may change the state in place.
@@ -94,7 +85,8 @@ function savedWith<S, C>(
     see?.(copy);
     return pieces;
   } catch (error) {
-    throw unsavable(error);
+    const path = error instanceof InvalidValueError ? error.path : 'state';
+    throw unsavable({ path, message: messageOf(error) }, error);
   }
 }
 
@@ -117,13 +109,18 @@ export function* saved<S, C>(
   return yield* pieces;
 }
 
-/** Hashes a state that was just decoded, if it has a codec. */
-export function checksumOfLoaded<S, C>(
+/**
+ * Hashes a state that was just decoded, if it has a codec. An export stores the first hash, and
+ * exports of 0.6.0 always have the exact one.
+ */
+export function checksumsOfLoaded<S, C>(
   { state, version }: Box<S>,
   lineage: Lineage<S, C>,
-): number | undefined {
+): readonly number[] {
   const codec = lineage.at(version).codec?.state;
-  return codec && runAll(hashesOf(state, codec.encode(state), codec)).exact;
+  if (codec === undefined) return [];
+  const { exact, lenient, hasKnownValues } = runAll(hashesOf(state, codec.encode(state), codec));
+  return hasKnownValues ? [lenient, exact] : [exact];
 }
 
 /** Like `saved`. It returns the checksum that the state must have when it is loaded again. */
@@ -135,7 +132,7 @@ export function* exported<S, C>(
   yield* saved(box, lineage, (state) => {
     copy = { ...box, state };
   });
-  return checksumOfLoaded(copy, lineage);
+  return checksumsOfLoaded(copy, lineage)[0];
 }
 
 function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {

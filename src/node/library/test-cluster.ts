@@ -30,7 +30,7 @@ export interface TestClusterOptions {
 /**
  * A cluster in memory. Its clock runs only while a call waits, and jumps from one event to the
  * next. It needs no cleaning up. Members take snapshots after a few dozen commands, so that short
- * tests use the state's codec.
+ * tests use the state's codec. Unlike real servers, they stop if it loses data.
  */
 export interface TestCluster<S, C, R = undefined> {
   /** Simulated milliseconds since the start. */
@@ -86,9 +86,15 @@ const MAX_WAIT = 60_000;
 const POLL = 10;
 /** The maximum number of events before the simulation yields to the test's own code. */
 const SLICE = 10_000;
+/**
+ * A server that cannot save its state fails after this many heartbeats. The others need it to
+ * commit the same entries, so that they find the fault and delete their checksums too.
+ */
+const LAST_BEATS = 3;
 
 /**
- * The environment of a server on a simulated machine. `lockstep simulate` uses it too.
+ * The environment of a server on a simulated machine. `lockstep simulate` uses it too. Unlike a
+ * real server, this one fails if it cannot save its state, so that no test overlooks the fault.
  */
 export function simulatedHost<S>(
   server: Host<S>['server'],
@@ -96,6 +102,8 @@ export function simulatedHost<S>(
   track: () => () => void,
   stop: Host<S>['stop'],
 ): Host<S> {
+  server.firstGroup.snapshots.onFailure = (error) =>
+    void world.after(LAST_BEATS * server.settings.heartbeat, () => server.fail(error));
   return {
     server,
     after: world.after,

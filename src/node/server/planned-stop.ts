@@ -155,8 +155,12 @@ export async function prepareStop(p: StopParts, clients: Clients): Promise<void>
   const end = clock.now() + TIMEOUTS.drain;
   const drain = (isIdle: () => boolean): Promise<boolean> =>
     until(() => isIdle() || hasFailed(), end - clock.now(), clock);
+  // The state in memory is the last chance to replace chunks that another program has deleted.
+  for (const { group } of control.groups) group.snapshots.checkChunks();
+  const isDone = (): boolean =>
+    clients.isIdle() && control.groups.every(({ group }) => group.snapshots.isRestartable);
   // Without waiting clients, the refusals begin before this function returns.
-  const areClientsDone = clients.isIdle() || (await drain(clients.isIdle));
+  const areClientsDone = isDone() || (await drain(isDone));
   clients.halt();
   control.isRefusing = true;
   if (!(await drain(() => control.isIdle)) || !areClientsDone) {

@@ -32,7 +32,7 @@
 import { assert } from '../../core/index.ts';
 import type { View } from '../../replica/contract/runnable.ts';
 import { DivergedError } from '../../replica/diverged.ts';
-import { CodecFault, DivergenceError } from './checksums/digester.ts';
+import { DivergenceError } from './checksums/digester.ts';
 import { ApplyError, UnreadableError } from './contract/application.ts';
 import type { Components, Router } from './router.ts';
 import { ChunkError, DiskError } from './snapshots/chunks.ts';
@@ -106,7 +106,7 @@ export class Turns<V, O, R> {
         return this.fail(error);
       if (error instanceof DivergedError || error instanceof DivergenceError)
         return this.fail(error);
-      if (error instanceof DiskError || error instanceof CodecFault) return this.fail(error.cause);
+      if (error instanceof DiskError) return this.fail(error.cause);
       // The message includes the stack, because the operator has no other way to locate the bug.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
     }

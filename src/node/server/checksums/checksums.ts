@@ -8,12 +8,6 @@ interface Machine<V> {
   value(): V;
 }
 
-/**
- * A server with a faulty codec stops after this many heartbeats. The others need it to commit
- * the same entries, so that they find the fault and delete their checksums too.
- */
-const LAST_BEATS = 3;
-
 /** Fits the work on checksums into the turns of a group. */
 export class Checksums<V, R> {
   readonly journal: Journal<V, R>;
@@ -32,7 +26,6 @@ export class Checksums<V, R> {
   /** The position when a planned stop began. */
   private final: number | undefined;
   private failure: Error | undefined;
-  private beatsSinceFault = 0;
 
   constructor(journal: Journal<V, R>, disputes: Disputes<V, R>, machine: Machine<V>) {
     [this.journal, this.disputes, this.machine] = [journal, disputes, machine];
@@ -41,9 +34,7 @@ export class Checksums<V, R> {
   /** Whether the state may be wrong. A snapshot of it must not replace the log then. */
   get isInDoubt(): boolean {
     const { disputes, journal, machine } = this;
-    return (
-      disputes.isOpen || journal.failure !== undefined || journal.isReplaying(machine.commands())
-    );
+    return disputes.isOpen || journal.isReplaying(machine.commands());
   }
 
   /**
@@ -60,12 +51,10 @@ export class Checksums<V, R> {
   /** Asks for a last checksum before a planned stop. Returns true once it is on the disk. */
   finish(): boolean {
     this.final ??= this.machine.commands();
-    // The stop must not hide the failure.
-    if (this.journal.failure !== undefined) return false;
     return (
       !this.journal.isOn ||
       this.journal.isReplaying(this.machine.commands()) ||
-      this.durable >= this.final
+      Math.max(this.durable, this.journal.skipped) >= this.final
     );
   }
 
@@ -75,7 +64,6 @@ export class Checksums<V, R> {
     this.ticked = position;
     this.isWriteDue = true;
     if (beat) this.disputes.beat();
-    if (beat && this.journal.failure !== undefined) this.beatsSinceFault += 1;
   }
 
   /** Returns the work to do before the next entry, if there is any. */
@@ -93,7 +81,7 @@ export class Checksums<V, R> {
    * own would delay the next command.
    */
   changes(hasData: boolean, base: number): readonly Change[] {
-    this.failure = this.beatsSinceFault >= LAST_BEATS ? this.journal.failure : this.disputes.defeat;
+    this.failure = this.disputes.defeat;
     if (!hasData && !this.isWriteDue && this.failure === undefined && this.final === undefined)
       return [];
     this.isWriteDue = false;
@@ -101,7 +89,7 @@ export class Checksums<V, R> {
     return this.journal.changes(base);
   }
 
-  /** Call it when the turn's write is durable. @throws DivergenceError, CodecFault */
+  /** Call it when the turn's write is durable. @throws DivergenceError */
   advance(): void {
     if (this.failure !== undefined) throw this.failure;
     this.durable = this.writing;

@@ -1,6 +1,6 @@
 import type { Steps } from '../world/steps.ts';
 
-interface Hash {
+export interface Hash {
   readonly digest: number;
   /**
    * The hash that the state would have after it is saved and loaded, if that is different but
@@ -15,6 +15,17 @@ export interface Hashes extends Hash {
    * decides whenever both sides have one. Releases up to 0.5.0 know only the first hash.
    */
   readonly exact?: Hash;
+  /**
+   * A third hash, which depends neither on the codec nor on the caches inside the values of known
+   * libraries. It decides if either side needs it or is suspect. Release 0.6.0 ignores it.
+   */
+  readonly lenient?: Hash & {
+    readonly isNeeded: boolean;
+    /** Whether the codec has a function `contents`, which changes this hash. */
+    readonly hasContents: boolean;
+  };
+  /** Whether the codec fails for this state, so that another server may run a corrected one. */
+  readonly isSuspect?: boolean;
   /**
    * A quick checksum omits the costly `reloaded`. So it can show that two servers agree, but only
    * full checksums show that they differ.
@@ -36,13 +47,12 @@ export interface Digester<V, R> {
   readonly isOn: boolean;
   /** @param value the state after the operation */
   outcome(response: R, value: V): Steps<Hashes>;
-  /** Gives `undefined` if the state cannot be read. @param isFull forbids a quick checksum */
-  state(value: V, isFull: boolean): Steps<Digest | undefined>;
   /**
-   * Whether an error of `state` or `Application.save` means that a snapshot would not restore the
-   * state.
+   * Gives `undefined` if the state cannot be read.
+   * @param isFull forbids a quick checksum
+   * @param lost is called if a snapshot would lose a part of the state
    */
-  isFaultOfCodec?(error: unknown): error is Error;
+  state(value: V, isFull: boolean, lost?: (error: Error) => void): Steps<Digest | undefined>;
   /**
    * Whether a snapshot of this run may load as a different state. It must be known by the time that
    * snapshot is saved.
@@ -52,16 +62,6 @@ export interface Digester<V, R> {
   isImmutable(value: V): boolean;
   /** Reports that another server differs. */
   warn(reason: string): void;
-}
-
-/** Stops a server with the application's own error. See `Digester.isFaultOfCodec`. */
-export class CodecFault extends Error {
-  override readonly cause: Error;
-
-  constructor(cause: Error) {
-    super(cause.message);
-    this.cause = cause;
-  }
 }
 
 /**

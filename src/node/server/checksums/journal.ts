@@ -1,8 +1,8 @@
 import type { Records } from '../../../replica/records.ts';
 import { runSlice, type Steps } from '../world/steps.ts';
 import type { Change, World } from '../world/world.ts';
-import { CodecFault, type Digest, type Digester, DivergenceError } from './digester.ts';
-import { agree, KINDS, type Kind, type Sample, sampleOf, Track } from './track.ts';
+import { type Digester, DivergenceError } from './digester.ts';
+import { agree, isSuspect, KINDS, type Kind, type Sample, sampleOf, Track } from './track.ts';
 
 /**
  * Takes a server's checksums, stores them, and compares them when a restart executes the same
@@ -53,8 +53,11 @@ export class Journal<V, R> {
   /** The latest `Witness.doubt`. */
   doubt: number | undefined;
   isOn = true;
-  /** Set by `giveUp`. */
-  failure: CodecFault | undefined;
+  /** Is called if a checksum finds that a snapshot would lose a part of the state. */
+  onLoss: (error: Error) => void = () => {};
+  /** The latest position whose state could not be hashed. */
+  skipped = 0;
+  private isCodecSuspect = false;
   private readonly digester: Digester<V, R>;
   private readonly world: Pick<World, 'now'>;
   private background: Steps | undefined;
@@ -118,14 +121,12 @@ export class Journal<V, R> {
   }
 
   /**
-   * Makes the server fail soon, and deletes the checksums, because they could stop the corrected
-   * codec at its start.
-   * @throws the error itself, unless it is a fault of the codec
+   * Call it when saving the state begins or ceases to fail. The checksums that depend on the faulty
+   * codec are deleted, because they could stop the corrected codec at its start.
    */
-  giveUp(error: unknown): void {
-    if (!this.digester.isFaultOfCodec?.(error)) throw error;
-    this.failure ??= new CodecFault(error);
-    this.discard();
+  suspectCodec(isFaulty: boolean): void {
+    this.isCodecSuspect = isFaulty;
+    if (isFaulty && this.tracks.state.drop((sample) => !isSuspect(sample))) this.taken = 0;
   }
 
   /**
@@ -184,19 +185,17 @@ export class Journal<V, R> {
 
   private *checksumState(position: number, value: V): Steps {
     const stored = this.tracks.state.at(position);
-    let found: Digest | undefined;
-    try {
-      found = yield* this.digester.state(value, this.isFull);
-      if (found?.isQuick === true && stored && !agree(stored, sampleOf(position, found)))
-        found = yield* this.digester.state(value, true);
-    } catch (error) {
-      return this.giveUp(error);
-    }
+    const take = (isFull: boolean): ReturnType<Digester<V, R>['state']> =>
+      this.digester.state(value, isFull, this.onLoss);
+    let found = yield* take(this.isFull || this.isCodecSuspect);
+    if (found?.isQuick === true && stored && !agree(stored, sampleOf(position, found)))
+      found = yield* take(true);
     const cost = found?.cost ?? this.cost;
     if (!this.isRegular(position))
       this.saved = { amount: this.credit() - cost, at: this.world.now() };
     this.cost = cost;
-    if (found !== undefined) this.record('state', sampleOf(position, found));
+    if (found === undefined) this.skipped = position;
+    else this.record('state', sampleOf(position, found));
   }
 
   private record(kind: Kind, sample: Sample): void {

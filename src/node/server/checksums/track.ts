@@ -16,26 +16,56 @@ export type Sample = readonly [
   quick?: number,
   exact?: number,
   exactReloaded?: number,
+  lenient?: number,
+  lenientReloaded?: number,
+  flags?: number,
 ];
 
 const QUICK = 1;
+const FLAGS = { isNeeded: 1, isSuspect: 2, hasContents: 4 } as const;
 
 /** See `Digest.isQuick`. */
 export function isQuick(sample: Sample): boolean {
   return sample[3] === QUICK;
 }
 
-/** Whether two samples of one position agree. See `Hashes`. */
-export function agree(a: Sample, b: Sample): boolean {
-  const n = a[4] !== undefined && b[4] !== undefined ? 4 : 1;
-  return a[n] === b[n] || (a[n + 1] ?? a[n]) === (b[n + 1] ?? b[n]);
+/** See `Hashes.isSuspect`. */
+export function isSuspect(sample: Sample): boolean {
+  return ((sample[8] ?? 0) & FLAGS.isSuspect) !== 0;
 }
 
-export function sampleOf(position: number, { digest, reloaded, exact, isQuick }: Hashes): Sample {
-  const long = [position, digest, reloaded ?? digest, isQuick === true ? QUICK : 0] as const;
-  if (exact?.reloaded !== undefined) return [...long, exact.digest, exact.reloaded];
-  if (exact !== undefined) return [...long, exact.digest];
-  return isQuick === true || reloaded !== undefined ? long : [position, digest];
+/** Whether two samples of one position agree. See `Hashes`. */
+export function agree(a: Sample, b: Sample): boolean {
+  const agreeAt = (n: number): boolean =>
+    a[n] === b[n] || (a[n + 1] ?? a[n]) === (b[n + 1] ?? b[n]);
+  const [ours, theirs] = [a[8], b[8]];
+  if (ours !== undefined && theirs !== undefined) {
+    // A codec that was corrected with `contents` has no hash in common with the faulty one.
+    if (isSuspect(a) || isSuspect(b))
+      return agreeAt(6) || ((ours ^ theirs) & FLAGS.hasContents) !== 0;
+    if (((ours | theirs) & FLAGS.isNeeded) !== 0) return agreeAt(6);
+  }
+  return agreeAt(a[4] !== undefined && b[4] !== undefined ? 4 : 1);
+}
+
+export function sampleOf(position: number, hashes: Hashes): Sample {
+  const { digest, reloaded, exact, lenient, isQuick, isSuspect } = hashes;
+  if (exact === undefined || lenient === undefined) return [position, digest];
+  const flags =
+    (lenient.isNeeded ? FLAGS.isNeeded : 0) |
+    (isSuspect === true ? FLAGS.isSuspect : 0) |
+    (lenient.hasContents ? FLAGS.hasContents : 0);
+  return [
+    position,
+    digest,
+    reloaded ?? digest,
+    isQuick === true ? QUICK : 0,
+    exact.digest,
+    exact.reloaded ?? exact.digest,
+    lenient.digest,
+    lenient.reloaded ?? lenient.digest,
+    flags,
+  ];
 }
 
 /** A checksum covers the outcome of one operation, or the whole state. */
@@ -110,8 +140,13 @@ export class Track {
   dropQuick(): boolean {
     if (!this.mayHaveQuick) return false;
     this.mayHaveQuick = false;
-    const dropped = this.samples.filter(isQuick);
-    this.samples = this.samples.filter((sample) => !isQuick(sample));
+    return this.drop(isQuick);
+  }
+
+  /** Returns whether any checksum was dropped. */
+  drop(isDropped: (sample: Sample) => boolean): boolean {
+    const dropped = this.samples.filter(isDropped);
+    this.samples = this.samples.filter((sample) => !isDropped(sample));
     this.touch(dropped);
     return dropped.length > 0;
   }

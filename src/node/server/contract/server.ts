@@ -110,6 +110,10 @@ export interface SnapshotStatus {
   readonly isLoading: boolean;
   /** Set while a newer snapshot arrives from another server. */
   readonly receiving?: Receiving;
+  /** Why the state cannot be saved. The server keeps all commands meanwhile, and tries again. */
+  readonly failure?: string;
+  /** How many of its files another program has deleted since the start. They are written again. */
+  readonly lostChunks?: number;
 }
 
 /** One group, as this server sees it. */

@@ -15,7 +15,6 @@ function awaited<T>(start: () => Promise<T>): Task<T> {
  */
 export class ChunkDirectory implements ChunkStore {
   private readonly files: Files;
-  private readonly found: readonly string[];
   private readonly changes: Queue = new Queue();
   private readonly reads: Queue = new Queue();
   private readonly codec: Queue = new Queue();
@@ -23,15 +22,16 @@ export class ChunkDirectory implements ChunkStore {
 
   constructor(files: Files) {
     this.files = files;
-    const names = files.names().filter((name) => name.startsWith(CHUNK_PREFIX));
-    for (const name of names) if (name.endsWith('.new')) files.fs.unlinkSync(files.path(name));
-    this.found = names
-      .filter((name) => !name.endsWith('.new'))
-      .map((name) => name.slice(CHUNK_PREFIX.length));
+    for (const name of files.names())
+      if (name.startsWith(CHUNK_PREFIX) && name.endsWith('.new'))
+        files.fs.unlinkSync(files.path(name));
   }
 
   names(): readonly string[] {
-    return this.found;
+    return this.files
+      .names()
+      .filter((name) => name.startsWith(CHUNK_PREFIX) && !name.endsWith('.new'))
+      .map((name) => name.slice(CHUNK_PREFIX.length));
   }
 
   write(name: string, bytes: Uint8Array, done: Done<void>): void {

@@ -21,7 +21,10 @@ export interface Controlled {
   readonly group: Pick<Group<unknown, never, never>, 'status' | 'position' | 'hold' | 'replica'> & {
     readonly gateway: Pick<Group<unknown, never, never>['gateway'], 'pending' | 'refuseUnsent'>;
     readonly loop: Pick<Group<unknown, never, never>['loop'], 'view' | 'status' | 'timers'>;
-    readonly snapshots: { readonly isLoading: boolean };
+    readonly snapshots: Pick<
+      Group<unknown, never, never>['snapshots'],
+      'isLoading' | 'isRestartable' | 'checkChunks'
+    >;
     readonly clock: { readonly whyDisputed: string | undefined };
   };
   readonly history: History;

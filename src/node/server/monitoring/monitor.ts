@@ -186,6 +186,7 @@ export class Monitor {
     for (const [n, controlled] of this.p.control.groups.entries()) this.logHistory(n, controlled);
     for (const group of groups) {
       this.logSnapshot(group);
+      this.logSaving(group);
       this.logRollback(group);
       for (const lag of group.lag) this.logLag(group.group, lag);
     }
@@ -292,6 +293,19 @@ export class Monitor {
         reason,
       });
     }
+  }
+
+  private logSaving({ group, snapshot: { failure, lostChunks = 0 } }: GroupStatus): void {
+    const subject = `saving ${group}`;
+    if (failure === undefined) {
+      const reason = 'the state can be saved again';
+      this.enter(subject, { level: 'info', event: 'snapshot-recovered', group, reason }, true);
+    } else
+      this.enter(subject, { level: 'error', event: 'snapshot-failed', group, reason: failure });
+    if (lostChunks === 0) return;
+    const reason = `another program has deleted ${lostChunks} chunk files, so this server saves its state again: keep cleaning jobs out of the data directory`;
+    const event = { level: 'error', event: 'chunks-lost', group, reason } as const;
+    this.enter(`chunks ${group}`, event, false, String(lostChunks));
   }
 
   private logRollback({ group, recovery }: GroupStatus): void {

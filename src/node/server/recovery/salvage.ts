@@ -56,7 +56,6 @@ export function* replay<V, O, R>(
   }
   // No entry has caused a comparison if the snapshot is all there is.
   yield* journal?.rested(machine.commands(), machine.value(), true) ?? [];
-  if (journal?.failure !== undefined) throw journal.failure.cause;
 }
 
 function replicaOf({ self, members, protocol, records: all }: Remains): Replica {

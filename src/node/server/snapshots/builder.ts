@@ -54,6 +54,11 @@ const SKIPPED = 4;
  * because every offer of the snapshot carries them.
  */
 const MAX_TAIL = 1 / 16;
+/**
+ * After a failed attempt to save the state, the next one waits at least this many milliseconds, and
+ * this many times as long as the attempt took.
+ */
+const RETRY = { least: 1000, factor: 50 } as const;
 
 /** The state machine as it is now. */
 export interface Live {
@@ -61,12 +66,28 @@ export interface Live {
   count(): number;
   size(): number;
   /** Serializes this version of the state lazily. */
-  lines(): Iterator<string>;
+  lines(): Iterable<string>;
+  /** Serializes the state before the first command. */
+  initialLines(): Iterable<string>;
+  /** Is called when saving the state at a position has failed, and once it works again. */
+  report(failure: Failure | undefined): void;
+}
+
+/** Why the state at position `count` cannot be saved. */
+export interface Failure {
+  readonly error: Error;
+  readonly count: number;
+}
+
+/** Lets the writer catch an exception of `lines` itself, too. */
+function* lazily(lines: () => Iterable<string>): Generator<string> {
+  yield* lines();
 }
 
 /**
  * Prepares snapshots in the background. Most of them only add chunks with the latest commands. Now
- * and then the base is rebuilt from the live state.
+ * and then the base is rebuilt from the live state. If the application cannot save that state, the
+ * old base stays, and so do all commands after it.
  */
 export class Builder {
   private readonly p: WriterParts;
@@ -88,6 +109,8 @@ export class Builder {
   private logged = 0;
   /** Whether a snapshot of the present files was postponed. */
   private isPostponed = false;
+  private failure: (Failure & { readonly retryAt: number }) | undefined;
+  private hasTriedInitial = false;
 
   /** @param threshold a snapshot is due when the values applied since the last one are this long */
   constructor(p: WriterParts, live: Live, threshold: number) {
@@ -137,6 +160,20 @@ export class Builder {
     this.startRebuild();
   }
 
+  /** Starts over unless all chunks in use are still on the disk. Returns whether they are. */
+  checkChunks(): boolean {
+    const isWhole = this.used().every(({ name }) => this.p.chunks.has(name));
+    if (!isWhole) this.startOver();
+    return isWhole;
+  }
+
+  /** Records that a state cannot be saved. @param took the milliseconds of the attempt */
+  fail(failure: Failure, took: number = 0): void {
+    const retryAt = this.p.world.now() + Math.max(RETRY.least, RETRY.factor * took);
+    this.failure = { ...failure, retryAt };
+    this.live.report(failure);
+  }
+
   /**
    * Starts and finishes background work. Returns true if the base has changed.
    * @param isLent whether another server is fetching chunks. It would have to start again if the
@@ -145,6 +182,7 @@ export class Builder {
    */
   work(isLent: boolean, wanted: number = 0): boolean {
     const { lengths, threshold } = this;
+    this.dropFailedRebuild();
     const isHeld =
       isLent &&
       this.base !== undefined &&
@@ -155,16 +193,14 @@ export class Builder {
     const awaitsFlush = isWritten && flushed === undefined && this.hasLongTail();
     const isRebuilt = isWritten && !awaitsFlush;
     if (isRebuilt) this.finishRebuild();
-    if (
-      this.rebuild === undefined &&
-      !isHeld &&
-      ((this.base?.count ?? 0) < wanted || this.needsBase())
-    ) {
+    if (this.rebuild === undefined && !isHeld && this.isRebuildDue(wanted)) {
       // Writing the commands is not worth it if the whole state is shorter. A new base is kept,
       // because no snapshot has used it yet.
-      if (!isRebuilt && this.lengths.base <= this.lengths.pending) this.startOver();
+      const isShort = !isRebuilt && this.lengths.base <= this.lengths.pending;
+      if (isShort && this.failure === undefined) this.replaceFiles();
       else this.startRebuild();
     }
+    if (this.failure !== undefined && this.rebuild === undefined) this.startInitialBase();
     if (awaitsFlush || this.isDue()) this.startFlush();
     return isRebuilt;
   }
@@ -235,13 +271,49 @@ export class Builder {
     return isSlow && (after >= threshold || this.isDue());
   }
 
+  private isRebuildDue(wanted: number): boolean {
+    const { failure } = this;
+    if (failure === undefined) return (this.base?.count ?? 0) < wanted || this.needsBase();
+    if (failure.count < wanted) return true;
+    return failure.count !== this.live.count() && this.p.world.now() >= failure.retryAt;
+  }
+
   private startRebuild(): void {
-    const { live } = this;
+    const { live, p } = this;
+    const began = p.world.now();
+    const lines = lazily(() => live.lines());
     this.rebuild = {
       count: live.count(),
       size: live.size(),
-      writer: new ChunkWriter(this.p, live.lines(), () => this.isQuiet()),
+      writer: new ChunkWriter(p, lines, () => this.isQuiet()),
     };
+    this.dropFailedRebuild(p.world.now() - began);
+  }
+
+  /** Starts a base that needs none of the present files. They stay if it fails at once. */
+  private replaceFiles(): void {
+    this.startRebuild();
+    if (this.rebuild !== undefined) this.reset(undefined, [], []);
+  }
+
+  /**
+   * Without any base, the log would fill the memory for as long as saving fails. The initial state
+   * can serve as the base, if no command is missing.
+   */
+  private startInitialBase(): void {
+    const first = this.commands[0] ?? this.pending[0];
+    if (this.base !== undefined || this.hasTriedInitial || first?.from !== 0) return;
+    this.hasTriedInitial = true;
+    const lines = lazily(() => this.live.initialLines());
+    this.rebuild = { count: 0, size: 0, writer: new ChunkWriter(this.p, lines) };
+  }
+
+  private dropFailedRebuild(took?: number): void {
+    const { rebuild } = this;
+    if (rebuild?.writer.failure === undefined) return;
+    this.rebuild = undefined;
+    const count = Math.max(rebuild.count, this.failure?.count ?? 0);
+    this.fail({ error: rebuild.writer.failure, count }, took);
   }
 
   private cancelRebuild(): void {
@@ -253,6 +325,10 @@ export class Builder {
     if (this.rebuild === undefined) return;
     const { writer, ...base } = this.rebuild;
     this.rebuild = undefined;
+    if (this.failure !== undefined && base.count > this.failure.count) {
+      this.failure = undefined;
+      this.live.report(undefined);
+    }
     this.change(
       { ...base, chunks: writer.written().map(({ chunk }) => chunk) },
       this.commands,

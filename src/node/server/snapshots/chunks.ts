@@ -41,6 +41,8 @@ const checksumOf = (bytes: Uint8Array): string => `-${crc32(bytes).toString(16).
  * CRC-32, as the log does, because hashing is slow on processors without SHA instructions.
  */
 export class Chunks {
+  /** How many chunks another program has deleted since the start. */
+  lost = 0;
   private readonly store: ChunkStore;
   private readonly prefix: string;
   private readonly guard: Guard;
@@ -61,6 +63,22 @@ export class Chunks {
 
   has(name: string): boolean {
     return this.stored.has(name);
+  }
+
+  /**
+   * Forgets the chunks that another program has deleted, so that they are written again.
+   * @throws DiskError
+   */
+  refresh(): void {
+    if (this.stored.size === 0) return;
+    let present: ReadonlySet<string>;
+    try {
+      present = new Set(this.store.names());
+    } catch (error) {
+      throw error instanceof Error ? new DiskError(error) : error;
+    }
+    for (const name of this.stored)
+      if (!present.has(name) && this.stored.delete(name)) this.lost += 1;
   }
 
   /**
@@ -162,7 +180,7 @@ export class Chunks {
   }
 }
 
-/** The disk has refused to write or delete a chunk. */
+/** The disk has refused to write, list or delete chunks. */
 export class DiskError extends Error {
   declare readonly cause: Error;
 

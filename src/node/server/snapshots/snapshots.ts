@@ -10,7 +10,7 @@ import { linesOf, splitSnapshot } from '../state/snapshot-format.ts';
 import type { Replicated } from '../state/state-machine.ts';
 import type { ChunkEnvelope, FetchEnvelope, OfferEnvelope } from '../world/envelope.ts';
 import type { Cancel, ChunkStore, World } from '../world/world.ts';
-import { Builder } from './builder.ts';
+import { Builder, type Failure } from './builder.ts';
 import { Chunks, type Guard } from './chunks.ts';
 import { load, loadPortions } from './loader.ts';
 import {
@@ -30,6 +30,8 @@ const MAX_CHUNK = 2 ** 20;
  * keeps the log from growing without end.
  */
 const CONFIRMATION = 2;
+/** Milliseconds between two checks that the chunks of an idle server are still on the disk. */
+const CHUNK_CHECK = 5000;
 
 /** What the snapshots of a group need from the server. */
 export interface SnapshotParts<V, O, R> {
@@ -82,6 +84,10 @@ interface OnDisk {
  * whole snapshot (see snapshot-format.ts) is still loaded, and then replaced with chunks.
  */
 export class Snapshots<V, O, R> {
+  /** Why the state cannot be saved. */
+  failure: Error | undefined;
+  /** Is called when saving begins to fail, unless a caller of `request` gets the error. */
+  onFailure: (error: Error) => void = () => {};
   private readonly p: SnapshotParts<V, O, R>;
   private readonly owner: Owner;
   private readonly disk: OnDisk;
@@ -94,9 +100,12 @@ export class Snapshots<V, O, R> {
   private loading: { readonly manifest?: Manifest } | undefined;
   private unconfirmed: { readonly base: number; readonly until: number } | undefined;
   /** The callers of `request`, each with the position that the base must reach. */
-  private readonly requests: Map<(index: number) => void, number> = new Map();
+  private readonly requests: Map<(result: number | Error) => void, number> = new Map();
   /** The manifests in messages that the protocol has not handled yet. */
   private delivered: Manifest[] = [];
+  private checkedAt = Number.NEGATIVE_INFINITY;
+  /** The value of `Chunks.lost` when the builder last checked its chunks. */
+  private lostBefore = 0;
   private hasGarbage = false;
   private postponedUntil = Number.NEGATIVE_INFINITY;
   /**
@@ -112,6 +121,7 @@ export class Snapshots<V, O, R> {
   constructor(p: SnapshotParts<V, O, R>, owner: Owner) {
     [this.p, this.owner] = [p, owner];
     this.disk = this.open(p.world.chunks);
+    if (p.journal !== undefined) p.journal.onLoss = (error) => this.lost(error);
     this.firstIndex = p.replica.machineAt()?.index;
     this.follow();
     // Unused chunks stay for now, because they may belong to a transfer that will resume.
@@ -135,12 +145,25 @@ export class Snapshots<V, O, R> {
 
   /**
    * Saves the whole state, even if no snapshot is due. `done` gets the snapshot's index once it is
-   * durable.
+   * durable, or the reason why the state cannot be saved.
    */
-  request(done: (index: number) => void): Cancel {
+  request(done: (result: number | Error) => void): Cancel {
     // A snapshot needs a new entry, which `tick` provides.
     this.requests.set(done, this.p.machine.commands() + 1);
     return () => void this.requests.delete(done);
+  }
+
+  /** Whether a restart would find all chunks of the snapshot, or there is no way to mend it. */
+  get isRestartable(): boolean {
+    const { manifest } = this.held;
+    if (manifest === undefined || this.failure !== undefined) return true;
+    return chunksOf(manifest).every(({ name }) => this.disk.chunks.has(name));
+  }
+
+  /** Looks for chunks that another program has deleted. The next turn writes them again. */
+  checkChunks(): void {
+    this.checkedAt = this.p.world.now();
+    this.p.guard(() => this.disk.chunks.refresh());
   }
 
   /**
@@ -160,12 +183,7 @@ export class Snapshots<V, O, R> {
   shorten(): void {
     const { replica, machine } = this.p;
     const isBehind = (this.held.at?.index ?? 0) > machine.applied();
-    try {
-      if (replica.hasSnapshots && !this.owner.isBusy() && !isBehind) this.takeIfDue();
-    } catch (error) {
-      if (this.p.journal === undefined) throw error;
-      this.p.journal.giveUp(error);
-    }
+    if (replica.hasSnapshots && !this.owner.isBusy() && !isBehind) this.takeIfDue();
   }
 
   /**
@@ -196,6 +214,7 @@ export class Snapshots<V, O, R> {
 
   tick(): void {
     const { loop } = this.owner;
+    if (this.p.world.now() - this.checkedAt >= CHUNK_CHECK) this.checkChunks();
     // A leader that is still loading would keep all clients waiting.
     if (this.isLoading) loop.timers.abstain();
     else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first))
@@ -241,6 +260,8 @@ export class Snapshots<V, O, R> {
       isChunked: manifest !== undefined,
       isLoading: this.isLoading,
       ...(receiving && { receiving }),
+      ...(this.failure && { failure: this.failure.message }),
+      ...(this.disk.chunks.lost > 0 && { lostChunks: this.disk.chunks.lost }),
     };
   }
 
@@ -262,6 +283,8 @@ export class Snapshots<V, O, R> {
       count: () => machine.commands(),
       size: () => Math.max(0, Math.round(app.size?.(machine.value()) || 0)),
       lines: () => linesOf(app, machine.current()),
+      initialLines: () => linesOf(app, machine.initial()),
+      report: (failure: Failure | undefined) => this.report(failure),
     };
     const builder = new Builder(
       { chunks, world, guard, wake, chunkLength: Math.min(MAX_CHUNK, threshold / 4) },
@@ -284,6 +307,34 @@ export class Snapshots<V, O, R> {
         transfers,
       }),
     };
+  }
+
+  /** A checksum has found a loss. It may be in the middle of an entry, so no base is started. */
+  private lost(error: Error): void {
+    if (this.failure === undefined)
+      this.disk.builder.fail({ error, count: this.p.machine.commands() });
+  }
+
+  private report(failure: Failure | undefined): void {
+    const isNew = this.failure === undefined;
+    this.failure = failure?.error;
+    this.p.journal?.suspectCodec(failure !== undefined);
+    if (failure === undefined) return;
+    this.hasGarbage = true;
+    const refused = [...this.requests].filter(([, position]) => position <= failure.count);
+    for (const [done] of refused) {
+      this.requests.delete(done);
+      done(failure.error);
+    }
+    if (isNew && refused.length === 0) this.onFailure(failure.error);
+  }
+
+  /** Returns false if the builder has lost a chunk, and so has started over. */
+  private hasAllChunks(): boolean {
+    const { builder, chunks } = this.disk;
+    if (chunks.lost === this.lostBefore) return true;
+    this.lostBefore = chunks.lost;
+    return builder.checkChunks();
   }
 
   /** The latest requested position that the state machine has reached, or 0. */
@@ -311,7 +362,7 @@ export class Snapshots<V, O, R> {
     const { builder, transfer } = this.disk;
     const { loop } = this.owner;
     const { isLending } = transfer;
-    if (this.awaitsConfirmation(builder.nextBase)) return;
+    if (!this.hasAllChunks() || this.awaitsConfirmation(builder.nextBase)) return;
     const isRebuilt = builder.work(isLending, this.wantedBase());
     if (loop.applied < loop.view.first) {
       // A snapshot needs a new entry. Without one, an idle server would keep both bases.
@@ -321,7 +372,9 @@ export class Snapshots<V, O, R> {
     if (!builder.isReady(isLending)) return;
     if (builder.postpones(this.requests.size === 0 && this.p.world.now() < this.postponedUntil))
       return;
-    const manifest = loop.applied === loop.view.commit ? builder.manifest(loop.applied) : undefined;
+    if (loop.applied !== loop.view.commit) return;
+    this.disk.chunks.refresh();
+    const manifest = this.hasAllChunks() ? builder.manifest(loop.applied) : undefined;
     const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
     if (manifest === undefined || at === undefined) return;
     builder.taken();

@@ -141,6 +141,8 @@ export class Transfer {
    */
   serve(to: string, { names }: FetchEnvelope): void {
     const { chunks, group, send, world } = this.p;
+    // Reading a deleted chunk would stop this server, which can still write the chunk again.
+    chunks.refresh();
     for (const name of names.slice(0, WINDOW).filter((one) => chunks.has(one))) {
       this.lentAt = world.now();
       chunks.bytes(name, (bytes) =>
@@ -236,7 +238,10 @@ export class Transfer {
     const { incoming, asked } = this;
     if (incoming === undefined) return;
     // This server's own files may have changed since the plan was made.
-    if (incoming.missing.size === 0) this.replan();
+    if (incoming.missing.size === 0) {
+      this.p.chunks.refresh();
+      this.replan();
+    }
     if (incoming.missing.size === 0) {
       this.incoming = undefined;
       incoming.offer.deliver(incoming.plan);

@@ -1,3 +1,4 @@
+import { messageOf } from '../world/errors.ts';
 import type { World } from '../world/world.ts';
 import type { Chunks, Guard } from './chunks.ts';
 import type { Chunk } from './manifest.ts';
@@ -68,6 +69,8 @@ class ChunkText {
  * responsive and few lines are in memory.
  */
 export class ChunkWriter {
+  /** Set if the source has thrown. The writer then never finishes. */
+  failure: Error | undefined;
   private readonly p: WriterParts;
   private readonly source: Iterator<string>;
   private readonly prefersSpeed: () => boolean;
@@ -121,7 +124,15 @@ export class ChunkWriter {
 
   /** Takes the next line, and returns its length. */
   private take(): number {
-    const next = this.source.next();
+    let next: IteratorResult<string>;
+    try {
+      next = this.source.next();
+    } catch (error) {
+      this.failure = error instanceof Error ? error : new Error(messageOf(error));
+      this.cancel();
+      this.p.wake();
+      return 0;
+    }
     if (next.done === true) {
       this.state = 'read';
       if (this.text.lines > 0) this.write();

@@ -59,8 +59,7 @@ function* serialized(pieces: Iterable<unknown>): Generator<string, undefined> {
 }
 
 /**
- * @throws Error if the piece has a Map or a Set, which JSON would write as `{}`. The server then
- *   stops before it shortens its log.
+ * @throws Error if the piece has a Map or a Set, which JSON would write as `{}`
  */
 function pieceText(piece: unknown): string {
   const text = JSON.stringify(piece);

@@ -71,10 +71,12 @@ export class Replicated<V, O, R> {
   constructor(app: Application<V, O, R>, timeout: number, journal?: Journal<V, R>) {
     [this.app, this.journal] = [app, journal];
     this.config = configOf(app, timeout);
-    this.live = {
-      machine: { ...InitMachine(this.config), time: this.app.initialTime ?? 0 },
-      count: 0,
-    };
+    this.live = this.initial();
+  }
+
+  /** The state machine before the first command. */
+  initial(): Counted<V, R> {
+    return { machine: { ...InitMachine(this.config), time: this.app.initialTime ?? 0 }, count: 0 };
   }
 
   /** The index of the last applied log entry. */

@@ -26,7 +26,7 @@ export type Done<T> = (result: T | Error) => void;
  * calls.
  */
 export interface ChunkStore {
-  /** The chunks that were on the disk when the server started. */
+  /** Lists the chunks that are on the disk now. */
   names(): readonly string[];
   /** Calls `done` when the chunk is durable. A crash leaves the whole chunk or none of it. */
   write(name: string, bytes: Uint8Array, done: Done<void>): void;

@@ -230,6 +230,9 @@ function ofSnapshots({ groups }: NodeOverview): readonly string[] {
     each('index', 'The index of the last entry in the snapshot.', (s) => s.index),
     each('bytes', 'The size of the snapshot on the disk.', (s) => s.bytes),
     each('loading', 'Whether this server is loading a snapshot.', (s) => Number(s.isLoading)),
+    each('failing', 'Whether this server cannot save its state.', (s) =>
+      Number(s.failure !== undefined),
+    ),
     each(
       'incoming_bytes',
       'The size of the snapshot that this server is receiving, or 0.',

@@ -1,8 +1,10 @@
 /** No log is dropped for a snapshot that does not restore the state. */
-import { Map as ImmutableMap, Record as ImmutableRecord, List } from 'immutable';
+import { freeze } from 'immer';
+import { Map as ImmutableMap, Record as ImmutableRecord, List, OrderedSet } from 'immutable';
 import { describe, expect, it } from 'vitest';
 import { type Codec, createTestCluster, SortedMap } from '../../../../src/node/library/index.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
+import { agree, sampleOf } from '../../../../src/node/server/checksums/track.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answerOf, answersOf, NAMES, restart } from './changes.ts';
 
@@ -228,6 +230,102 @@ describe('the comparison of a state with its copy', () => {
   });
 });
 
+describe('values with details that no codec restores', () => {
+  /** The members of Luxon's `DateTime` that the library reads, and a cache. */
+  class DateTime {
+    readonly isLuxonDateTime = true;
+    readonly isValid = true;
+    readonly zone: { readonly name: string };
+    readonly ts: number;
+    locale = 'en-US';
+    weekData: unknown = null;
+    constructor(ts: number, name = 'UTC') {
+      [this.ts, this.zone] = [ts, { name }];
+    }
+    toMillis(): number {
+      return this.ts;
+    }
+  }
+  class Duration {
+    readonly isLuxonDuration = true;
+    readonly isValid = true;
+    readonly values: object;
+    constructor(values: object) {
+      this.values = values;
+    }
+    toObject(): object {
+      return this.values;
+    }
+  }
+  /** Like the numbers of big.js, it keeps the sign of 0. */
+  class Big {
+    readonly s: number;
+    readonly e = 0;
+    readonly c: readonly [number];
+    constructor(s: number, digit: number) {
+      [this.s, this.c] = [s, [digit]];
+    }
+    toExponential(): string {
+      return (this.s * this.c[0]).toExponential();
+    }
+    plus(): void {}
+    times(): void {}
+  }
+  const error = (code: number, stack: string) => Object.assign(new Error('no'), { code, stack });
+  const searched = (x: RegExp) => Object.assign(x, { lastIndex: 1 });
+  const cart = (discount: number) => Object.assign(new Cart(), { discount });
+  const cached = Object.assign(new DateTime(1), { weekData: { week: 1 } });
+
+  function checksum(state: unknown) {
+    const codec = { encode: () => range(1000), decode: () => state };
+    const machine = { initial: state, apply: () => ({ state }), codec: { state: codec } };
+    const hashes = runAll(prepare(machine).app.digester.state({ state }, false));
+    return sampleOf(1, hashes ?? expect.fail('no checksum'));
+  }
+
+  it.each<[string, unknown, unknown, unknown]>([
+    ['a frozen Map', freeze(new Map([[1, 2]])), new Map([[1, 2]]), new Map([[1, 3]])],
+    ['a frozen Set', freeze(new Set([1])), new Set([1]), new Set([2])],
+    ['a frozen subclass of Map', freeze(cart(1)), cart(1), cart(2)],
+    ['an error with a code', error(1, 'here'), error(1, 'there'), error(2, 'here')],
+    ['an error with a cause', Error('', { cause: 1 }), Error('', { cause: 1 }), Error('')],
+    ['an error with a message', Error('a'), Error('a'), Error('b')],
+    ['a global expression', searched(/a/g), /a/g, /a/gi],
+    ['a sticky expression', searched(/a/y), searched(/a/y), /a/y],
+    ['a Uint8Array', Uint8Array.of(1), Buffer.from([1]), Buffer.from([2])],
+    ['a Float64Array', Float64Array.of(-0), Float64Array.of(0), Float64Array.of(1)],
+    ['an OrderedSet', OrderedSet([0, 1, 2]).delete(0), OrderedSet([1, 2]), OrderedSet([2, 1])],
+    ['a DateTime', cached, new DateTime(1), new DateTime(2)],
+    ['a DateTime in a zone', cached, new DateTime(1), new DateTime(1, 'Europe/London')],
+    ['a DateTime in a locale', cached, cached, Object.assign(new DateTime(1), { locale: 'fo' })],
+    [
+      'a Duration',
+      new Duration({ days: 0, milliseconds: 1500 }),
+      new Duration({ seconds: 1, milliseconds: 500 }),
+      new Duration({ days: 1, milliseconds: 1500 }),
+    ],
+    ['a decimal number', new Big(-1, 0), new Big(1, 0), new Big(1, 1)],
+  ])(
+    'a snapshot and a checksum cover the value of %s, and none of its other details',
+    (_, state, same, other) => {
+      expect(faultOf({ state }, { state: same })).toBeUndefined();
+      expect(faultOf({ state }, { state: other })).toContain('is different after encode');
+      expect(agree(checksum(state), checksum(same))).toBe(true);
+      expect(agree(checksum(state), checksum(other))).toBe(false);
+    },
+  );
+
+  it('an error with a private field cannot be compared', () => {
+    class Coded extends Error {
+      readonly #code = 1;
+      code(): number {
+        return this.#code;
+      }
+    }
+    expect(faultOf(new Coded(), new Coded())).toContain('cannot be compared');
+  });
+});
+
 describe('a codec that leaves out a property', () => {
   interface Shop {
     readonly stock: readonly number[];
@@ -293,17 +391,6 @@ describe('a codec that leaves out a property', () => {
     await cluster.member('a').submit('tea');
     await cluster.advance(500);
     restart(cluster.deploy(shop(20_000, whole)), ...NAMES);
-    expect((await cluster.settle()).orders).toEqual(['tea']);
-  });
-
-  it('a migration stops instead of passing the state through a lossy codec', async () => {
-    const previous = { ...shop(20_000, forgetful), digests: false };
-    const next = { ...shop(20_000, whole), digests: false, version: 2 };
-    const cluster = createTestCluster({ ...previous, members: ['a'] });
-    await cluster.member('a').submit('tea');
-    restart(cluster.deploy({ ...next, previous }), 'a');
-    await expect(cluster.settle()).rejects.toThrow('state.orders is different');
-    restart(cluster.deploy({ ...next, previous: shop(20_000, whole) }), 'a');
     expect((await cluster.settle()).orders).toEqual(['tea']);
   });
 });

@@ -375,3 +375,44 @@ it('a large command crosses the connections in small frames, and arrives unchang
   expect(lengths.reduce((a, b) => a + b, 0)).toBeGreaterThan(2 * text.length);
   expect(Math.max(...lengths)).toBeLessThan(70_000);
 });
+
+it('a real server logs that it cannot save its state, and that it can again', async () => {
+  const events: string[] = [];
+  const a = await start('a', {
+    members: first('a'),
+    log: (line) => events.push(JSON.parse(line).event),
+    apply: (_, item) => ({ state: [item], result: 0 }),
+    codec: { state: { encode: (list) => list, decode: (list: string[]) => list.filter(Boolean) } },
+  });
+  await a.submit('');
+  await expect.poll(() => events).toContain('snapshot-failed');
+  expect(a.status.snapshotFailure).toContain('state is different after encode and decode');
+  await a.submit('tea');
+  await expect.poll(() => events).toContain('snapshot-recovered');
+  expect(a.status.snapshotFailure).toBeUndefined();
+});
+
+it.each<[string, (a: Member<string[], string, number>) => Promise<unknown>]>([
+  ['a snapshot', (a) => a.snapshot()],
+  ['a planned stop', (a) => a.stop()],
+  [
+    'the transfer to a new member',
+    async (a) => {
+      const b = await start('b', { members: first('a'), bootstrap: false });
+      await a.addMember('b', at.b ?? '', { learner: true });
+      expect(await b.read((list) => list.length)).toBe(3);
+    },
+  ],
+])('chunks that another program has deleted are written again before %s', async (_, use) => {
+  const a = await start('a', { members: first('a') });
+  // The state needs several chunks, so that the next base has some of the same.
+  const items = [1, 2, 3].map(() => randomBytes(600_000).toString('hex'));
+  for (const item of items) await a.submit(item);
+  await a.snapshot();
+  for (const file of readdirSync(join(scratch, 'a')))
+    if (file.startsWith('chunk-')) rmSync(join(scratch, 'a', file), { force: true });
+  await use(a);
+  await a.stop();
+  const again = await start('a', { members: first('a'), bootstrap: false });
+  expect(await again.read((list) => list.join() === items.join())).toBe(true);
+});

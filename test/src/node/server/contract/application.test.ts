@@ -108,9 +108,20 @@ it('if executing a command throws, the server stops with an error that names the
   expect(ask(leader, { x: 1 })).toMatchObject([{ type: 'stopped' }]);
 });
 
-it('a snapshot that would lose data as JSON stops the server before the log is compacted', () => {
-  const { cluster, leader, ask } = started({ ...app, save: (list) => [{ items: new Set(list) }] });
-  for (let x = 0; x < 30 && cluster.failed.length === 0; x++) ask(leader, { x });
-  expect(cluster.failed[0]?.message).toContain('save gave a Set at "items"');
-  expect(cluster.servers.get(leader)?.status().groups[0]?.first).toBe(1);
+it.each([
+  ['its first piece', (list: Iterable<unknown>) => [{ items: new Set(list) }]],
+  ['a later piece', (list: Iterable<unknown>) => ['x'.repeat(100_000), { items: new Set(list) }]],
+])('a server goes on, and keeps all commands, if a snapshot would lose data in %s', (_, pieces) => {
+  const save: typeof app.save = (list) => (list.length === 0 ? app.save(list) : pieces(list));
+  const { cluster, leader, ask } = started({ ...app, save });
+  for (let x = 0; x < 30; x++) ask(leader, { x });
+  const { snapshot } = cluster.servers.get(leader)?.status().groups[0] ?? {};
+  expect(snapshot?.failure).toContain('save gave a Set at "items"');
+  const before = ask(leader, { read: 'all' });
+  expect(before).toMatchObject([{ response: { length: 30 } }]);
+  cluster.crash(leader);
+  cluster.boot(leader);
+  cluster.run(3000);
+  expect(ask(leader, { read: 'all' })).toEqual(before);
+  expect(cluster.failed).toEqual([]);
 });

@@ -1,0 +1,39 @@
+import { types } from 'node:util';
+import { asGiven } from '../../core/assert.ts';
+import { formOf, isObject } from './parts.ts';
+
+/**
+ * Copies a value that its codec cannot copy. Unlike `structuredClone`, it keeps the classes.
+ * @throws TypeError if the value has hidden data
+ */
+export function deepCopy<T>(x: T, copies: Map<object, object> = new Map()): T {
+  if (!isObject(x)) return x;
+  const known = copies.get(x);
+  if (known !== undefined) return asGiven(known);
+  const { kind, hidden } = formOf(x);
+  if (hidden !== undefined) throw new TypeError(`a part of the state ${hidden}`);
+  const copy = kind === 'object' ? {} : emptyCopy(x);
+  if (copy === undefined) return x;
+  copies.set(x, Object.setPrototypeOf(copy, Object.getPrototypeOf(x)));
+  if (types.isMap(x) && types.isMap(copy))
+    for (const [key, value] of x)
+      Map.prototype.set.call(copy, deepCopy(key, copies), deepCopy(value, copies));
+  if (types.isSet(x) && types.isSet(copy))
+    for (const item of x) Set.prototype.add.call(copy, deepCopy(item, copies));
+  if (ArrayBuffer.isView(x)) return asGiven(copy);
+  for (const key of Reflect.ownKeys(x)) {
+    const property = Object.getOwnPropertyDescriptor(x, key) ?? {};
+    if ('value' in property) property.value = deepCopy(property.value, copies);
+    Object.defineProperty(copy, key, property);
+  }
+  return asGiven(copy);
+}
+
+/** Returns `undefined` for a persistent collection or a URL, which the copy shares. */
+function emptyCopy(x: object): object | undefined {
+  if (Array.isArray(x)) return [];
+  if (types.isMap(x)) return new Map();
+  if (types.isSet(x)) return new Set();
+  const hasBytes = ArrayBuffer.isView(x) || types.isAnyArrayBuffer(x);
+  return hasBytes || types.isDate(x) || types.isRegExp(x) ? structuredClone(x) : undefined;
+}
