@@ -20,6 +20,7 @@ tests:
           series: 'lockstep_group_snapshot_received_bytes{instance="a",group="0"}',
           values: 0+10x10 100x20,
         }
+      - { series: 'lockstep_group_snapshot_failing{instance="a",group="0"}', values: 0x10 1x20 }
       - { series: 'lockstep_group_rolled_back{instance="a",group="0"}', values: 0x10 1x20 }
       - {
           series: 'lockstep_member_clock_ahead_seconds{instance="a",member="n2"}',
@@ -58,6 +59,7 @@ tests:
           - { labels: '{alertname="LockstepPeerUnreachable"}', value: 1 }
           - { labels: '{alertname="LockstepMemberBehind"}', value: 1 }
           - { labels: '{alertname="LockstepSnapshotStalled"}', value: 1 }
+          - { labels: '{alertname="LockstepSnapshotFailing"}', value: 1 }
           - { labels: '{alertname="LockstepRolledBack"}', value: 1 }
           - { labels: '{alertname="LockstepClockWrong"}', value: 1 }
           - { labels: '{alertname="LockstepLimitNear"}', value: 1 }

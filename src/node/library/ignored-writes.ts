@@ -1,5 +1,7 @@
 import { asGiven } from '../../core/assert.ts';
+import { keysOf, setField } from '../server/values/json.ts';
 import { isSortedMap, mapOf, rootOf } from '../server/values/sorted-map.ts';
+import type { Tree } from '../server/values/sorted-tree.ts';
 
 /**
  * Detects writes to a frozen state, which JavaScript ignores outside strict mode. The user's
@@ -18,21 +20,19 @@ const INTERVAL = 1000;
 /** A run ends after this many values if only strict code has read them. */
 const MAX_STRICT_READS = 1000;
 
-type Get = (target: object, key: string | symbol) => unknown;
-
 /**
- * Wraps a trap, and calls `found` if code outside strict mode triggers it. Only a function that is
- * not strict itself can see its caller, and it sees `null` for a strict one.
+ * Creates a `get` trap that calls `found` if code outside strict mode triggers it. Only a function
+ * that is not strict itself can see its caller, and it sees `null` for a strict one.
  */
-type Spy = (get: Get, isNeeded: () => boolean, found: () => void) => Get;
+type Spy = (get: (key: string | symbol) => unknown, found: () => void) => Guard['get'];
 
 function newSpy(): Spy | undefined {
   const body = `return function trap(target, key) {
-    if (isNeeded() && trap.caller !== null) found();
-    return get(target, key);
+    if (trap.caller !== null) found();
+    return get(key);
   }`;
   try {
-    return asGiven(new Function('get', 'isNeeded', 'found', body));
+    return asGiven(new Function('get', 'found', body));
   } catch {
     // Node's option --disallow-code-generation-from-strings forbids it, so every call is checked.
     return undefined;
@@ -50,10 +50,104 @@ function isKnownToBeSloppy(f: object): boolean {
   }
 }
 
+/**
+ * The traps for one frozen object. A proxy must return the very values of a frozen target. So the
+ * target starts empty, and gets the views of all values only if an operation needs them.
+ */
+class Guard implements ProxyHandler<object> {
+  private readonly original: object;
+  private readonly run: Run;
+
+  constructor(original: object, run: Run) {
+    [this.original, this.run] = [original, run];
+    if (spy === undefined || run.isSloppy) return;
+    const found = (): void => {
+      run.isSloppy = true;
+    };
+    this.get = spy((key) => this.viewAt(key), found);
+  }
+
+  get(_: object, key: string | symbol): unknown {
+    return this.viewAt(key);
+  }
+
+  set(_: object, key: string | symbol, value: unknown): boolean {
+    this.run.hasWritten ||= !Object.is(this.viewAt(key), value);
+    return false;
+  }
+
+  deleteProperty(_: object, key: string | symbol): boolean {
+    const exists = Object.hasOwn(this.original, key);
+    this.run.hasWritten ||= exists;
+    return !exists;
+  }
+
+  has(_: object, key: string | symbol): boolean {
+    return key in this.original;
+  }
+
+  ownKeys(target: object): (string | symbol)[] {
+    return Reflect.ownKeys(this.filled(target));
+  }
+
+  getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
+    if (!Object.hasOwn(this.original, key)) return undefined;
+    return Reflect.getOwnPropertyDescriptor(this.filled(target), key);
+  }
+
+  defineProperty(target: object, key: string | symbol, property: PropertyDescriptor): boolean {
+    return Reflect.defineProperty(this.filled(target), key, property);
+  }
+
+  isExtensible(target: object): boolean {
+    return Reflect.isExtensible(this.filled(target));
+  }
+
+  preventExtensions(target: object): boolean {
+    return Reflect.preventExtensions(this.filled(target));
+  }
+
+  private viewAt(key: string | symbol): unknown {
+    const value: unknown = Reflect.get(this.original, key);
+    return Object.hasOwn(this.original, key) ? this.run.viewOf(value) : value;
+  }
+
+  private filled(target: object): object {
+    if (!Object.isExtensible(target)) return target;
+    for (const key of keysOf(this.original)) setField(asGiven(target), key, this.viewAt(key));
+    return Object.freeze(target);
+  }
+}
+
+/** A node of a `SortedMap`, whose values are views. Users cannot reach it, so it needs no proxy. */
+class TreeView implements Tree {
+  readonly isLeaf: boolean;
+  readonly keys: readonly string[];
+  readonly depth: undefined = undefined;
+  hash: undefined = undefined;
+  private readonly original: Tree;
+  private readonly run: Run;
+  private views: readonly unknown[] | undefined;
+
+  constructor(original: Tree, run: Run) {
+    this.isLeaf = original.isLeaf;
+    this.keys = original.keys;
+    this.original = original;
+    this.run = run;
+  }
+
+  get items(): readonly unknown[] {
+    this.views ??= this.original.items.map((item) =>
+      this.isLeaf ? this.run.viewOf(item) : new TreeView(asGiven(item), this.run),
+    );
+    return this.views;
+  }
+}
+
 /** One run on proxies. */
 class Run {
   isSloppy: boolean;
-  private hasWritten = false;
+  hasWritten = false;
   private reads = 0;
   private readonly views: Map<object, object> = new Map();
   private readonly originals: Map<unknown, object> = new Map();
@@ -79,21 +173,14 @@ class Run {
     return this.hasWritten || this.maps.some((map) => Object.keys(map).length > 1);
   }
 
-  private withoutViews<T>(x: T): T {
-    if (typeof x !== 'object' || x === null) return x;
-    if (this.originals.has(x)) return asGiven(this.originals.get(x));
-    if (Array.isArray(x)) return asGiven(x.map((item) => this.withoutViews(item)));
-    if (Object.getPrototypeOf(x) !== Object.prototype) return x;
-    const entries = Object.entries(x).map(([key, part]) => [key, this.withoutViews(part)]);
-    return Object.fromEntries(entries);
-  }
-
-  private viewOf<T>(x: T): T {
+  viewOf<T>(x: T): T {
     if (!this.isSloppy && ++this.reads > MAX_STRICT_READS) throw new Error('the run has ended');
     if (typeof x !== 'object' || x === null) return x;
     let view = this.views.get(x);
     if (view === undefined) {
-      view = isSortedMap(x) ? mapOf(this.viewOf(rootOf(x)), x.size, false) : this.proxyOf(x);
+      view = isSortedMap(x)
+        ? mapOf(new TreeView(rootOf(x), this), x.size, false)
+        : new Proxy(Array.isArray(x) ? [] : {}, new Guard(x, this));
       if (isSortedMap(x)) this.maps.push(view);
       this.views.set(x, view);
       this.originals.set(view, x);
@@ -101,41 +188,13 @@ class Run {
     return asGiven(view);
   }
 
-  /**
-   * A proxy must return the very values of a frozen target. So the target starts empty, and gets
-   * the views of all values only if an operation needs more than one of them.
-   */
-  private proxyOf(x: object): object {
-    const target: object = Array.isArray(x) ? [] : {};
-    const filled = (): object => {
-      if (!Object.isExtensible(target)) return target;
-      for (const key of Object.keys(x))
-        Object.defineProperty(target, key, { value: get(x, key), enumerable: true });
-      return Object.freeze(target);
-    };
-    const get: Get = (_, key) =>
-      Object.hasOwn(x, key) ? this.viewOf(Reflect.get(x, key)) : Reflect.get(x, key);
-    const found = (): void => {
-      this.isSloppy = true;
-    };
-    return new Proxy(target, {
-      get: spy === undefined || this.isSloppy ? get : spy(get, () => !this.isSloppy, found),
-      set: (_, key, value) => {
-        this.hasWritten ||= !Object.is(get(x, key), value);
-        return false;
-      },
-      deleteProperty: (_, key) => {
-        this.hasWritten ||= Object.hasOwn(x, key);
-        return !Object.hasOwn(x, key);
-      },
-      has: (_, key) => key in x,
-      ownKeys: () => Reflect.ownKeys(filled()),
-      getOwnPropertyDescriptor: (_, key) =>
-        Object.hasOwn(x, key) ? Reflect.getOwnPropertyDescriptor(filled(), key) : undefined,
-      defineProperty: (_, key, property) => Reflect.defineProperty(filled(), key, property),
-      isExtensible: () => Reflect.isExtensible(filled()),
-      preventExtensions: () => Reflect.preventExtensions(filled()),
-    });
+  private withoutViews<T>(x: T): T {
+    if (typeof x !== 'object' || x === null) return x;
+    if (this.originals.has(x)) return asGiven(this.originals.get(x));
+    if (Array.isArray(x)) return asGiven(x.map((item) => this.withoutViews(item)));
+    if (Object.getPrototypeOf(x) !== Object.prototype) return x;
+    const entries = Object.entries(x).map(([key, part]) => [key, this.withoutViews(part)]);
+    return Object.fromEntries(entries);
   }
 }
 

@@ -197,8 +197,7 @@ export class Builder {
       // Writing the commands is not worth it if the whole state is shorter. A new base is kept,
       // because no snapshot has used it yet.
       const isShort = !isRebuilt && this.lengths.base <= this.lengths.pending;
-      if (isShort && this.failure === undefined) this.replaceFiles();
-      else this.startRebuild();
+      this.startRebuild(isShort && this.failure === undefined);
     }
     if (this.failure !== undefined && this.rebuild === undefined) this.startInitialBase();
     if (awaitsFlush || this.isDue()) this.startFlush();
@@ -278,7 +277,8 @@ export class Builder {
     return failure.count !== this.live.count() && this.p.world.now() >= failure.retryAt;
   }
 
-  private startRebuild(): void {
+  /** @param dropsFiles whether to drop the present files, unless the rebuild fails at once */
+  private startRebuild(dropsFiles: boolean = false): void {
     const { live, p } = this;
     const began = p.world.now();
     const lines = lazily(() => live.lines());
@@ -288,12 +288,7 @@ export class Builder {
       writer: new ChunkWriter(p, lines, () => this.isQuiet()),
     };
     this.dropFailedRebuild(p.world.now() - began);
-  }
-
-  /** Starts a base that needs none of the present files. They stay if it fails at once. */
-  private replaceFiles(): void {
-    this.startRebuild();
-    if (this.rebuild !== undefined) this.reset(undefined, [], []);
+    if (dropsFiles && this.rebuild !== undefined) this.reset(undefined, [], []);
   }
 
   /**
