@@ -1,5 +1,5 @@
 import type { Digest, Hash } from '../server/checksums/digester.ts';
-import { jsonCopy } from '../server/values/json.ts';
+import { cloneJson } from '../server/values/json.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { checksumOf, mix } from './checksum.ts';
 import { deepCopy } from './deep-copy.ts';
@@ -101,8 +101,7 @@ export function* checksumWith<S>(
   const own = yield* hashesOf(state, data, codec);
   if (!isFull && own.size >= SMALL && own.isReadable)
     return { ...digestOf(own, own, hasContents), isQuick: true };
-  const json = jsonCopy(data, 'state');
-  const copy = codec.decode(json.fault === undefined ? json.copy : deepCopy(data));
+  const copy = codec.decode(own.isJson ? cloneJson(data) : deepCopy(data));
   const { fault } = compared(state, copy, codec.contents, 'state');
   if (fault !== undefined && own.isJson) lost(unsavable(fault));
   const isSuspect = fault !== undefined || !own.isJson;

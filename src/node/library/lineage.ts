@@ -137,8 +137,8 @@ export class Lineage<S, C> {
     const machine = this.at(version);
     const isFrozen = machine.codec?.state === undefined;
     try {
-      // Frozen parts must not get into a state that `apply` changes in place.
       const wasFrozen = this.at(version - 1).codec?.state === undefined;
+      // Frozen parts must not get into a state that `apply` changes in place.
       const old = !isFrozen && wasFrozen ? cloneJson(state) : state;
       const next = machine.migrate === undefined ? old : machine.migrate(asGiven(old));
       if (machine.migrate !== undefined && isFrozen && wasFrozen)

@@ -26,8 +26,8 @@ import { FROZEN, type WriteCheck } from './ignored-writes.ts';
  *   several times as long, because each one also decodes the state.
  * - If `apply` changes an object that the state refers to twice, `decode` must make it one object
  *   again.
- * - A `Buffer` equals a `Uint8Array` with the same bytes. An error's `stack` does not count, nor the
- *   `lastIndex` of a regular expression that is not sticky, nor the freezing of a collection.
+ * - A `Buffer` equals a `Uint8Array` with the same bytes. An error's `stack` does not count, nor
+ *   the `lastIndex` of a regular expression that is not sticky, nor the freezing of a collection.
  * - The values of Luxon, Moment, Temporal, big.js, decimal.js, bignumber.js and lru-cache are
  *   compared by their meaning. A date's zone and chosen locale count.
  * - Other `#private` fields, closures, a `WeakMap`, and accessors outside a class cannot be

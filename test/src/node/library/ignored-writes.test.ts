@@ -1,4 +1,4 @@
-/** JavaScript ignores a write to the frozen state outside strict mode, so the library detects it. */
+/** The library detects writes to the frozen state, which JavaScript ignores outside strict mode. */
 import { produce } from 'immer';
 import { expect, it, vi } from 'vitest';
 import { createTestCluster } from '../../../../src/node/library/index.ts';
