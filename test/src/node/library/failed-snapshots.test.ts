@@ -53,12 +53,13 @@ async function count(cluster: Cluster, times: number): Promise<void> {
 it.each<[string, Command, number]>([
   ['a lost property', 'note', 0],
   ['NaN', 'spoil', 0],
-  ['NaN after a good snapshot', 'spoil', 60],
+  ['NaN after a good snapshot', 'spoil', 5],
 ])(
   'a cluster serves restarts and a new member while it cannot save %s, and recovers by a command',
   async (_, command, before) => {
     const cluster = started(shopWith(forgetful));
     await count(cluster, before);
+    if (before > 0) for (const name of NAMES) await cluster.member(name).snapshot();
     await cluster.member('a').submit(command);
     await count(cluster, 100);
     const a = cluster.member('a');
