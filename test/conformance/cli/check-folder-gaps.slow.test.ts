@@ -113,13 +113,7 @@ describe('an action that one model does not take', () => {
   });
 
   it('is no gap if the only search stops at an expected violation', async () => {
-    folder.write(
-      spec(
-        'Tank',
-        TANK,
-        tank(3, 'INVARIANT Empty \\* expect: violates Empty'),
-      ),
-    );
+    folder.write(spec('Tank', TANK, tank(3, 'INVARIANT Empty \\* expect: violates Empty')));
     expect((await check('.')).code).toBe(0);
   });
 
