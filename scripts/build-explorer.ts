@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { gzipSync } from 'node:zlib';
 import type { Plugin } from 'vite';
+import { foreignFormats } from '../conformance/bindings/traces.ts';
 import { OPTIMIZE_LATER_STILL } from '../conformance/support/v8-flags.ts';
 import {
   NOTICE_FILE,
@@ -45,7 +46,8 @@ const MANIFEST_FIELDS: string[] = ['library', 'models', 'name', 'config', 'disti
 
 /**
  * The files in the protocols' folders and in their libraries. The page opens no other
- * specification, and no model imports a proof or a module for Apalache.
+ * specification, and no model imports a proof or a module for Apalache. Nor does the page read the
+ * logs of other implementations.
  */
 function specifications(protocols: readonly string[]): string {
   const manifest = (folder: string): { readonly library?: readonly string[] } =>
@@ -56,10 +58,9 @@ function specifications(protocols: readonly string[]): string {
   ]);
   const files = [...new Set(folders)].flatMap((folder) => [
     [`${folder}/manifest.json`, JSON.stringify(manifest(folder), MANIFEST_FIELDS)],
-    ...filesBelow(folder, /^(?!AP[A-Z]).*(?<!_proofs)\.(tla|cfg)$/).map((path) => [
-      path,
-      read(path),
-    ]),
+    ...filesBelow(folder, /^(?!AP[A-Z]).*(?<!_proofs)\.(tla|cfg)$/)
+      .filter((path) => !Object.values(foreignFormats).includes(path.replace(/cfg$/, 'tla')))
+      .map((path) => [path, read(path)]),
   ]);
   // Similar files compress better side by side.
   files.sort(([a = ''], [b = '']) => posix.extname(a).localeCompare(posix.extname(b)));

@@ -54,15 +54,21 @@ function patchesIfAny(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patc
   }
 }
 
-/** Computes a mutant's patches to the compiled code. */
+/**
+ * Computes a mutant's patches to the compiled code, last first. The listing in the first line gets
+ * its own, because one patch would also contain all the code between the listing and the edit.
+ */
 function patchesOf(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[] {
-  return filesOf(mutant).map((path) =>
-    patchBetween(
-      path,
-      texts.get(compiledPath(path)) ?? '',
-      compiled(ts, path, mutate(mutant, path, texts.get(path) ?? '')),
-    ),
-  );
+  return filesOf(mutant).flatMap((path) => {
+    const before = texts.get(compiledPath(path)) ?? '';
+    const after = compiled(ts, path, mutate(mutant, path, texts.get(path) ?? ''));
+    const [oldEnd, newEnd] = [before.indexOf('\n'), after.indexOf('\n')];
+    const inCode = patchBetween(path, before.slice(oldEnd), after.slice(newEnd));
+    return [
+      { ...inCode, from: oldEnd + inCode.from, to: oldEnd + inCode.to },
+      patchBetween(path, before.slice(0, oldEnd), after.slice(0, newEnd)),
+    ];
+  });
 }
 
 /** Returns one patch that spans all differences. */

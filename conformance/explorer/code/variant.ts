@@ -124,11 +124,12 @@ export class Variant {
   }
 
   private compiled(path: string): string {
-    const js = this.need(compiledPath(path));
-    const patch = this.patches.find((p) => p.path === path);
-    return patch === undefined
-      ? js
-      : `${js.slice(0, patch.from)}${patch.text}${js.slice(patch.to)}`;
+    return this.patches
+      .filter((patch) => patch.path === path)
+      .reduce(
+        (js, { from, to, text }) => `${js.slice(0, from)}${text}${js.slice(to)}`,
+        this.need(compiledPath(path)),
+      );
   }
 
   private module(path: string): object {
