@@ -1,4 +1,4 @@
-import { asGiven } from '../../core/assert.ts';
+import { asGiven, asRecord } from '../../core/assert.ts';
 import { keysOf, setField } from '../server/values/json.ts';
 import { isSortedMap, mapOf, rootOf } from '../server/values/sorted-map.ts';
 import type { Tree } from '../server/values/sorted-tree.ts';
@@ -12,10 +12,14 @@ import type { Tree } from '../server/values/sorted-tree.ts';
 export const FROZEN = 'the state is frozen: return a changed copy';
 
 /**
- * Strict code throws by itself. So the first calls are checked, and a few later ones, until code
+ * Strict code throws by itself, and a check can take 30 times as long as the call. So the first
+ * calls are checked, the first ones of each kind of command, and a few later ones, until code
  * outside strict mode reads the state. From then on, every call is checked.
  */
 const FIRST_CALLS = 100;
+const FIRST_OF_KIND = 10;
+const MAX_KINDS = 200;
+const MAX_KIND_LENGTH = 200;
 const INTERVAL = 1000;
 /** A run ends after this many values if only strict code has read them. */
 const MAX_STRICT_READS = 1000;
@@ -198,11 +202,22 @@ class Run {
   }
 }
 
+/** Commands of one kind probably take the same branch of `apply`. */
+function kindOf(command: unknown): string {
+  if (typeof command !== 'object' || command === null)
+    return typeof command === 'string' ? command : '';
+  if (Array.isArray(command)) return typeof command[0] === 'string' ? command[0] : '';
+  const { type, kind, op } = asRecord(command);
+  const tag = type ?? kind ?? op;
+  return `${typeof tag === 'object' ? '' : tag} ${Object.keys(command)}`;
+}
+
 /** Checks the calls of one function of the user. */
 export class WriteCheck {
   private readonly name: string;
   private isSloppy: boolean;
   private calls = 0;
+  private readonly callsByKind: Map<string, number> = new Map();
 
   constructor(name: string, f: object) {
     this.name = name;
@@ -210,10 +225,24 @@ export class WriteCheck {
   }
 
   /** Counts a call, and returns whether it must be checked. */
-  isDue(state: unknown): boolean {
+  isDue(state: unknown, command: unknown): boolean {
     if (typeof state !== 'object' || state === null) return false;
     this.calls += 1;
-    return this.isSloppy || this.calls <= FIRST_CALLS || this.calls % INTERVAL === 0;
+    return (
+      this.isSloppy ||
+      this.isOfNewKind(command) ||
+      this.calls <= FIRST_CALLS ||
+      this.calls % INTERVAL === 0
+    );
+  }
+
+  private isOfNewKind(command: unknown): boolean {
+    const { callsByKind } = this;
+    const kind = kindOf(command).slice(0, MAX_KIND_LENGTH);
+    const count = callsByKind.get(kind) ?? 0;
+    if (count >= FIRST_OF_KIND || (count === 0 && callsByKind.size >= MAX_KINDS)) return false;
+    callsByKind.set(kind, count + 1);
+    return true;
   }
 
   /**
@@ -221,6 +250,7 @@ export class WriteCheck {
    * @throws TypeError if the call writes to that state
    */
   repeat<S>(state: S, call: (view: S) => void): void {
+    if (typeof state !== 'object' || state === null) return;
     const run = new Run(this.isSloppy);
     if (run.writes(state, call))
       throw new TypeError(`${this.name} changes its argument (${FROZEN})`);

@@ -281,11 +281,12 @@ export function* executeBatch<S, C>(
     if (total >= MAX_VALUE) break;
     yield;
     // `apply` may change its command.
-    const unchanged = check?.isDue(value.state) ? { data: cloneJson(data) } : undefined;
+    const copy = check?.isDue(value.state, data) ? cloneJson(data) : undefined;
     const [after, outcome] = execute(machine, value, data, time);
-    if (unchanged !== undefined && after !== value)
+    // Code that changes the state in place usually returns that same state.
+    if (after !== value && (copy !== undefined || after.state === value.state))
       check?.repeat(value.state, (view) =>
-        machine.apply(view, decoded(unchanged.data, machine.codec?.command), { time }),
+        machine.apply(view, decoded(copy ?? data, machine.codec?.command), { time }),
       );
     const length = JSON.stringify(outcome.result)?.length ?? 0;
     const invalid = tooLong('result', length);

@@ -85,8 +85,8 @@ function savedWith<S, C>(
     see?.(copy);
     return pieces;
   } catch (error) {
-    const path = error instanceof InvalidValueError ? error.path : 'state';
-    throw unsavable({ path, message: messageOf(error) }, error);
+    const thrown = { path: 'state', message: `its codec fails: ${messageOf(error)}` };
+    throw unsavable(error instanceof InvalidValueError ? error : thrown, error);
   }
 }
 

@@ -56,6 +56,31 @@ it.each<[string, Apply]>([
   expect(() => run(apply, 250)).toThrow(NOTICED);
 });
 
+const mark = sloppy<(users: object) => void>('(users) => { users.ann = true }');
+
+it('a first call of such a helper is noticed after many commands, if the same state is returned', () => {
+  const apply: Apply = (s, n) =>
+    n === 250 ? { state: s, result: mark(s.users) } : { state: { ...s, count: n } };
+  expect(run(apply, 249).count).toBe(249);
+  expect(() => run(apply, 250)).toThrow(NOTICED);
+});
+
+it('a first call of such a helper is noticed after many commands, in a new kind of command', () => {
+  const { app, withInitial } = prepare<Users, { type: string }>({
+    initial,
+    apply(s, { type }) {
+      if (type === 'mark') mark(s.users);
+      return { state: { ...s, count: s.count + 1 } };
+    },
+  });
+  let box = app.machine.init;
+  const submit = (type: string): void => {
+    box = app.machine.execute(box, withInitial([null, { type }])).value;
+  };
+  for (let n = 0; n < 250; n++) submit('count');
+  expect(() => submit('mark')).toThrow(NOTICED);
+});
+
 it.each([
   'next.users = { ...s.users, [n]: s.list }',
   'next.users = structuredClone(s.users); next.users[n] = true',

@@ -214,7 +214,7 @@ describe('a state with a codec', () => {
     const saving = (state: unknown) => () => [...app.save({ state })];
     expect(saving(1)).toThrow('decode refuses');
     expect(saving({ a: [Number.NaN] })).toThrow(
-      'the state cannot be saved: encode(state).a[0] is NaN',
+      'the state cannot be saved: its codec fails: encode(state).a[0] is NaN',
     );
     expect(saving([undefined])).toThrow('encode(state)[0] is undefined');
     expect(saving(cycle)).toThrow('contains itself');
