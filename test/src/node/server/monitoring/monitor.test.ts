@@ -242,3 +242,14 @@ it.each(PROTOCOLS)(
     }
   },
 );
+
+it('a server logs once that the clocks give no date, and once that they do again', async () => {
+  const m = new Monitored('raft');
+  const reason = 'the clock of n2 is behind';
+  expect(await m.log(m.leader, /^time-/)).toEqual([]);
+  const dispute = vi.spyOn(m.server(m.leader).firstGroup.clock, 'whyDisputed', 'get');
+  dispute.mockReturnValue(reason);
+  expect(await m.log(m.leader, /^time-/)).toMatchObject([{ event: 'time-unknown', reason }]);
+  dispute.mockRestore();
+  expect(await m.log(m.leader, /^time-/)).toMatchObject([{ event: 'time-known' }]);
+});
