@@ -2,7 +2,7 @@
  * Finds the keys that a JSON object has several times. Loggers such as slog, zap and pino write
  * them if a child logger has the same field, and `JSON.parse` keeps only the last value.
  */
-import { attempt, truncate } from '../../../support/index.ts';
+import { truncate } from '../../../support/index.ts';
 import type { Fields } from '../../adapters/contract/contract.ts';
 
 export interface RepeatedKey {
@@ -22,12 +22,13 @@ interface Open {
 }
 
 const MAX_SHOWN = 40;
+const BEFORE_COLON = '" \t\r\n';
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g;
 
 /** @param data the result of parsing the text */
 export function repeatedKeys(text: string, data: Fields): readonly RepeatedKey[] {
-  // Most loggers write compact JSON, for which this test is much faster.
-  if (attempt(() => JSON.stringify(data)) === text) return [];
+  // The parser drops a repeated key, so most lines need only these two counts.
+  if (mostKeysIn(text) === keysIn(data)) return [];
 
   const found: RepeatedKey[] = [];
   const open: Open[] = [];
@@ -47,6 +48,27 @@ export function repeatedKeys(text: string, data: Fields): readonly RepeatedKey[]
     previous = token;
   }
   return found;
+}
+
+/** Counts the colons that may end a key. Some of them may be inside a string. */
+function mostKeysIn(text: string): number {
+  let count = 0;
+  for (let at = text.indexOf(':'); at >= 0; at = text.indexOf(':', at + 1))
+    if (BEFORE_COLON.includes(text.charAt(at - 1))) count += 1;
+  return count;
+}
+
+/** It keeps its own stack, because the depth of the data has not been checked yet. */
+function keysIn(data: Fields): number {
+  let count = 0;
+  const waiting: object[] = [data];
+  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const values = Object.values(next);
+    if (!Array.isArray(next)) count += values.length;
+    for (const value of values)
+      if (typeof value === 'object' && value !== null) waiting.push(value);
+  }
+  return count;
 }
 
 /** @returns the earlier value of the key and this one, if they differ */
