@@ -108,7 +108,7 @@ it.each(RANDOM_GUARDS)('review is only a test with the guard %s', async (guard) 
 it('review compares all steps despite an exit, and finds a violation beyond it', async () => {
   const edits = { 'Count.tla': COUNT_FILES['Count.tla'].replace('n <= Max', 'n < Max') };
   const { out } = await review(EXIT, EXIT, edits);
-  expect(out).toMatch(/Compared +1 model, 4 states.*^VIOLATED/ms);
+  expect(out).toMatch(/Compared +2 models, 7 states.*^VIOLATED/ms);
 });
 
 it('review is only a test if the old version made a random choice', async () => {
