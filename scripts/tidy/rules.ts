@@ -370,7 +370,10 @@ export const RULES: readonly Rule[] = [
   { name: 'src is readonly', applies: isFunctional, check: checkReadonly },
   {
     name: 'immer is imported once',
-    applies: (path) => isCode(path) && path !== 'src/core/immer.ts',
+    // The test of codecs needs the frozen collections that a user's immer makes.
+    applies: (path) =>
+      isCode(path) &&
+      !['src/core/immer.ts', 'test/src/node/library/lossy-codecs.test.ts'].includes(path),
     check: checkImmer,
   },
   {

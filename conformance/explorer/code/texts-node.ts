@@ -62,7 +62,8 @@ function patchesOf(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[]
   return filesOf(mutant).flatMap((path) => {
     const before = texts.get(compiledPath(path)) ?? '';
     const after = compiled(ts, path, mutate(mutant, path, texts.get(path) ?? ''));
-    const [oldEnd, newEnd] = [before.indexOf('\n'), after.indexOf('\n')];
+    const oldEnd = before.indexOf('\n');
+    const newEnd = after.indexOf('\n');
     const inCode = patchBetween(path, before.slice(oldEnd), after.slice(newEnd));
     return [
       { ...inCode, from: oldEnd + inCode.from, to: oldEnd + inCode.to },

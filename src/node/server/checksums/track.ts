@@ -38,7 +38,8 @@ export function isSuspect(sample: Sample): boolean {
 export function agree(a: Sample, b: Sample): boolean {
   const agreeAt = (n: number): boolean =>
     a[n] === b[n] || (a[n + 1] ?? a[n]) === (b[n + 1] ?? b[n]);
-  const [ours, theirs] = [a[8], b[8]];
+  const ours = a[8];
+  const theirs = b[8];
   if (ours !== undefined && theirs !== undefined) {
     // A codec that was corrected with `contents` has no hash in common with the faulty one.
     if (isSuspect(a) || isSuspect(b))

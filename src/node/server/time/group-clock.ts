@@ -66,7 +66,8 @@ export class GroupClock {
   get whyDisputed(): string | undefined {
     const { dispute } = this;
     if (dispute === undefined || this.p.world.now() - dispute.since < LASTING) return undefined;
-    const [slowest, fastest] = [dispute.clocks[0], dispute.clocks.at(-1)];
+    const slowest = dispute.clocks[0];
+    const fastest = dispute.clocks.at(-1);
     if (slowest === undefined || fastest === undefined) return undefined;
     const seconds = Math.round((fastest.offset - slowest.offset) / 100) / 10;
     return `the cluster's time is unknown, because the clock of ${slowest.name} is ${seconds} s behind that of ${fastest.name}: correct the wrong clock, or start the missing voters`;

@@ -1,6 +1,7 @@
 /** The library detects writes to the frozen state, which JavaScript ignores outside strict mode. */
-import { produce } from 'immer';
+
 import { expect, it, vi } from 'vitest';
+import { produce } from '../../../../src/core/immer.ts';
 import { createTestCluster } from '../../../../src/node/library/index.ts';
 import type { Machine } from '../../../../src/node/library/machine.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';

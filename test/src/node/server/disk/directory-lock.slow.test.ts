@@ -104,23 +104,21 @@ it('of 20 concurrent attempts to lock a killed server’s data directory, exactl
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it.skipIf(process.platform === 'darwin')(
-  'a file system without sockets is refused, unless the program flock is installed',
-  async (ctx) => {
-    const withoutSockets = `
+it('a file system without sockets is refused, unless the program flock is installed', async (ctx) => {
+  realAbstractSockets(ctx);
+  const withoutSockets = `
       const { listen } = net.Server.prototype;
       net.Server.prototype.listen = function (options, ...rest) {
         if (options.path.startsWith('\\0')) return listen.call(this, options, ...rest);
         const error = Object.assign(new Error('not supported'), { code: 'ENOTSUP', syscall: 'listen' });
         process.nextTick(() => this.emit('error', error));
       };`;
-    const folder = newFolder();
-    const refused = await run(WITHOUT_FLOCK + withoutSockets + locking(folder));
-    expect(refused.said).toMatch(/^StoreError: .* cannot be locked: .*Install flock/);
-    expect(readdirSync(folder)).toEqual([]);
-    expect((await run(withoutSockets + locking(folder), realContainer(ctx))).said).toBe('held');
-  },
-);
+  const folder = newFolder();
+  const refused = await run(WITHOUT_FLOCK + withoutSockets + locking(folder));
+  expect(refused.said).toMatch(/^StoreError: .* cannot be locked: .*Install flock/);
+  expect(readdirSync(folder)).toEqual([]);
+  expect((await run(withoutSockets + locking(folder), realContainer(ctx))).said).toBe('held');
+});
 
 it('a server of 0.6.0 that can store no token in the directory, and one that can, exclude each other', async (ctx) => {
   realAbstractSockets(ctx);
