@@ -50,7 +50,7 @@ test('a check without a claim does not pass', () => {
 test('the line to add keeps what is accepted already, even in a quiet run', () => {
   const verdict = judge([untaken('B', ['A']), untaken("it's", ['A'])], EXHAUSTIVE);
   expect(verdictText(verdict, { quiet: true })).toContain(
-    `accept: { untaken: ['A', 'B', "it's"] },`,
+    String.raw`accept: { untaken: ['A', 'B', 'it\'s'] },`,
   );
   expect(verdictFields(judge([untaken('B', [], 'json')], EXHAUSTIVE)).gaps).toEqual([
     {
