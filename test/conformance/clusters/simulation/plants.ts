@@ -227,17 +227,26 @@ export const dropsLastEntry: Plant = {
   }),
 };
 
-/** The files of a snapshot are deleted as soon as they are written. */
+/**
+ * The files of a snapshot are deleted as soon as they are written. They stay in the list of files,
+ * because the server would otherwise notice the loss.
+ */
 export const losesChunks: Plant = {
-  world: ({ chunks, ...world }) => ({
-    ...world,
-    ...(chunks && {
+  world: ({ chunks, ...world }) => {
+    if (chunks === undefined) return world;
+    const lost = new Set<string>();
+    return {
+      ...world,
       chunks: {
         ...chunks,
-        write: (name, bytes, done) => chunks.write(name, bytes, () => chunks.remove(name, done)),
+        names: () => [...chunks.names(), ...lost],
+        write: (name, bytes, done) => {
+          lost.add(name);
+          chunks.write(name, bytes, () => chunks.remove(name, done));
+        },
       },
-    }),
-  }),
+    };
+  },
 };
 
 /** MongoDB's SERVER-22136: UpdatePosition carries no term. */
