@@ -233,7 +233,6 @@ export const dropsLastEntry: Plant = {
  */
 export const losesChunks: Plant = {
   world: ({ chunks, ...world }) => {
-    if (chunks === undefined) return world;
     const lost = new Set<string>();
     return {
       ...world,
