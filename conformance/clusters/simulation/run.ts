@@ -435,6 +435,11 @@ class Run implements Driver {
     if (this.options.without?.includes('crash') === true) return;
     const [leader] = leadersOf(cluster.machines, 0);
     if (leader === undefined || leader.voters.length < 3) return;
+    // No message survives a long outage, but the simulated one takes only a millisecond.
+    const { names, network } = cluster.machines;
+    const reconnect = network.separate(names, names);
+    await this.poll(cluster.machines.hasPassed(10 * cluster.settings.election));
+    reconnect();
     const trial = new LateRestart(cluster, leader);
     await this.poll(() => {
       trial.check();
