@@ -1,7 +1,8 @@
 import type { ChunkStore, Done } from '../world/world.ts';
 import { compress, expand } from './compression.ts';
 import { type Files, hasCode } from './files.ts';
-import { call, promised, Queue, type Task } from './tasks.ts';
+import { explained } from './place.ts';
+import { asError, call, promised, Queue, type Task } from './tasks.ts';
 
 export const CHUNK_PREFIX = 'chunk-';
 
@@ -28,10 +29,15 @@ export class ChunkDirectory implements ChunkStore {
   }
 
   names(): readonly string[] {
-    return this.files
-      .names()
-      .filter((name) => name.startsWith(CHUNK_PREFIX) && !name.endsWith('.new'))
-      .map((name) => name.slice(CHUNK_PREFIX.length));
+    const { files } = this;
+    try {
+      return files
+        .names()
+        .filter((name) => name.startsWith(CHUNK_PREFIX) && !name.endsWith('.new'))
+        .map((name) => name.slice(CHUNK_PREFIX.length));
+    } catch (error) {
+      throw explained(asError(error), files.directory);
+    }
   }
 
   write(name: string, bytes: Uint8Array, done: Done<void>): void {

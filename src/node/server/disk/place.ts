@@ -15,6 +15,7 @@ export const EXACT = { bigint: true } as const;
 /** Changes that are this many milliseconds apart get different timestamps. */
 const TICK = 20;
 const SECOND = 1_000_000_000n;
+const GONE = 'deleted, moved or replaced';
 
 function isSameFile(a: FileId | undefined, b: FileId): boolean {
   return a?.ino === b.ino && a.dev === b.dev;
@@ -46,7 +47,7 @@ export class Place {
       if (settled !== undefined && settled === this.trusted) return undefined;
       return this.compare(fs.statSync(this.path, EXACT), settled);
     } catch (error) {
-      return this.explain(asError(error));
+      return explained(asError(error), this.path);
     }
   }
 
@@ -54,11 +55,11 @@ export class Place {
   check(done: (error?: Error) => void): void {
     const { fs, directory } = this.files;
     fs.stat(directory, EXACT, (error, status) => {
-      if (error) return done(this.explain(error));
+      if (error) return done(explained(error, this.path));
       const settled = status && this.settled(status);
       if (settled !== undefined && settled === this.trusted) return done();
       fs.stat(this.path, EXACT, (failure, found) =>
-        done(failure ? this.explain(failure) : this.compare(found, settled)),
+        done(failure ? explained(failure, this.path) : this.compare(found, settled)),
       );
     });
   }
@@ -74,18 +75,15 @@ export class Place {
   }
 
   private compare(found: FileId | undefined, settled: Seen | undefined): Error | undefined {
-    if (!isSameFile(found, this.id)) return this.lost();
+    if (!isSameFile(found, this.id)) return lostFile(this.path, GONE);
     this.trusted = settled;
     return undefined;
   }
+}
 
-  private explain(error: Error): Error {
-    return hasCode(error, 'ENOENT', 'ENOTDIR') ? this.lost() : error;
-  }
-
-  private lost(): Error {
-    return lostFile(this.path, 'deleted, moved or replaced');
-  }
+/** Replaces the error of a file call with a clear one, if it shows that `path` is gone. */
+export function explained(error: Error, path: string): Error {
+  return hasCode(error, 'ENOENT', 'ENOTDIR') ? lostFile(path, GONE) : error;
 }
 
 export function lostFile(path: string, how: string): Error {

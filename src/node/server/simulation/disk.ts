@@ -121,12 +121,13 @@ export class SimulatedDisk {
     log.blockOnlyIn('nothing');
     const records = this.read(log, `the restart of ${this.machine}`);
     this.acknowledged = new Acknowledged(records);
+    const excused = <T>(result: T): T | DiskFault =>
+      result instanceof Error && directory.isDeleted ? new DiskFault(result.message) : result;
     // A crash before the server is told leaves data that it knows nothing of.
     const later =
       <T>(done: Done<T>, most: number = CACHED): Done<T> =>
       (result) => {
-        const isExcused = result instanceof Error && directory.isDeleted;
-        const told = isExcused ? new DiskFault(result.message) : result;
+        const told = excused(result);
         user.tell(random.between(0, most), () => done(told));
       };
     return {
@@ -135,7 +136,7 @@ export class SimulatedDisk {
         write: (changes, done) => this.write(log, changes, later(done, user.latency()[0])),
         close: () => log.close(),
       },
-      chunks: uncompressed(chunks, later),
+      chunks: uncompressed(chunks, later, excused),
     };
   }
 
@@ -241,9 +242,19 @@ function complete(call: FileCall): void {
 }
 
 /** Node compresses on other threads, whose timing no seed determines. */
-function uncompressed(chunks: ChunkDirectory, later: <T>(done: Done<T>) => Done<T>): ChunkStore {
+function uncompressed(
+  chunks: ChunkDirectory,
+  later: <T>(done: Done<T>) => Done<T>,
+  excused: (error: unknown) => unknown,
+): ChunkStore {
   return {
-    names: () => chunks.names(),
+    names: () => {
+      try {
+        return chunks.names();
+      } catch (error) {
+        throw excused(error);
+      }
+    },
     write: (name, bytes, done) => chunks.write(name, bytes, later(done)),
     read: (name, done) => chunks.read(name, later(done)),
     remove: (name, done) => chunks.remove(name, later(done)),

@@ -181,6 +181,18 @@ it('a member whose data directory is deleted reports a failed disk instead of ac
   expect(events).toContain('disk-failed');
 });
 
+it('an idle member with a snapshot reports a failed disk once its data directory is moved away', async () => {
+  const events: string[] = [];
+  const log = (line: string): void => void events.push(JSON.parse(line).event);
+  const a = await start('a', { members: first('a'), log });
+  const failed = new Promise<Error>((resolve) => a.on('error', resolve));
+  await a.submit('x');
+  await a.snapshot();
+  fs.renameSync(join(scratch, 'a'), join(scratch, 'moved'));
+  expect((await failed).message).toContain('was deleted, moved or replaced while the server was');
+  expect(events).toContain('disk-failed');
+});
+
 it.each(['a', 'd'])(
   'a member that restarts after its data directory was deleted stops with a StoreError (member "%s")',
   async (name) => {
