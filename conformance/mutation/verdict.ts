@@ -1,6 +1,6 @@
 /** The verdicts on mutants of code and of specifications. */
 import { TlaError } from '../checker/index.ts';
-import type { Limit } from '../runner/index.ts';
+import type { Caveat } from '../runner/index.ts';
 import { fingerprint } from '../support/index.ts';
 
 /** An error that prevents the run from starting. */
@@ -63,8 +63,8 @@ export interface MutantReport {
   readonly explorer?: string | undefined;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
   readonly shared?: SharedFinding | undefined;
-  /** The limits of that run's check. */
-  readonly limits?: readonly Limit[] | undefined;
+  /** The caveats of that run's check. */
+  readonly caveats?: readonly Caveat[] | undefined;
   /** The longest time in seconds for which that run reported no progress. */
   readonly silence?: number;
   /** Explains a known survivor, which is a real bug that the models are too small to expose. */

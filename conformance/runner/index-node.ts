@@ -8,7 +8,6 @@ export {
 } from './adapters/binding/binding.ts';
 export type { Command } from './adapters/binding/options.ts';
 export type { LiveResult } from './adapters/check/check.ts';
-export { KEY_IS_WRONG } from './adapters/check/summary.ts';
 export { adapterError, ChildDriver, wrapIntegers } from './adapters/drivers/child.ts';
 export { Tracker, Work } from './adapters/pending-work/deferred.ts';
 export { isHandle } from './adapters/scheduler/handles.ts';

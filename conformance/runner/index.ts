@@ -24,14 +24,6 @@ export {
 } from './adapters/model/graph.ts';
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
-export {
-  gapsOf,
-  type Limit,
-  type Limited,
-  limitNotes,
-  limitOfGap,
-  limitsOf,
-} from './check/limits.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type Abstraction,
@@ -65,6 +57,7 @@ export { requireParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
 export { isNilName } from './compare/matcher.ts';
+export { ifAny, type MergeRules, merge, ofWorst, RESULT_RULES, union } from './compare/merge.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
 export { CodeSuccessor, Pair, type PairPath } from './compare/paired-states.ts';
@@ -78,8 +71,14 @@ export {
   type Sameness,
   stepHash,
 } from './compare/reached.ts';
-export type { LockstepProgress, LockstepResult } from './compare/result.ts';
-export { NO_STEP, stoppedResult } from './compare/result.ts';
+export type { LockstepProgress, LockstepResult, PlainResult, Stop } from './compare/result.ts';
+export {
+  INTERRUPTION,
+  statedCaveats,
+  stopped,
+  stoppedResult,
+  withCaveats,
+} from './compare/result.ts';
 export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
 export { codeOf, type Mismatch, Sides, sidesOf } from './compare/sides.ts';
 export {
@@ -107,6 +106,21 @@ export {
   type WideSummary,
 } from './compare/wide.ts';
 export { fieldName, Witnesses } from './compare/witnesses.ts';
+export {
+  type Caveat,
+  caveatNotes,
+  gapsIn,
+  hasLimit,
+  isGap,
+  isLimit,
+  type Limit,
+  type Limited,
+  limits,
+  limitTexts,
+  united,
+  whyUnproved,
+  withAcceptance,
+} from './notes/caveats.ts';
 export {
   type Acceptance,
   type Accepted,
@@ -213,6 +227,7 @@ export {
   lineExcerpt,
   type SourceExcerpt,
 } from './report/excerpt.ts';
+export { resultDocument } from './report/result-document.ts';
 export {
   disputeDiagram,
   divergenceDiagram,

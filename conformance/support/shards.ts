@@ -26,7 +26,7 @@ export interface Shard {
 /** The folder for the files. */
 export const SHARDS = 'lockstep-shards';
 
-const FORMAT = 3;
+const FORMAT = 4;
 
 /** The saved result of one machine. */
 export interface SavedShare {

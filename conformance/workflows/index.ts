@@ -133,7 +133,7 @@ export {
   noteChoice,
 } from './names/resolve.ts';
 export type { CheckChange } from './review/checks-node.ts';
-export { type ModelChange, type ModelReview, TIME_IS_UP, type Violated } from './review/job.ts';
+export type { ModelChange, ModelReview, Violated } from './review/job.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
 export {

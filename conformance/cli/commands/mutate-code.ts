@@ -20,7 +20,7 @@ import {
   usualModels,
   type Watcher,
 } from '../../mutation/index-node.ts';
-import { type AnyBinding, type Limit, limitOfGap, titleOf } from '../../runner/index.ts';
+import { type AnyBinding, type Caveat, isGap, titleOf } from '../../runner/index.ts';
 import {
   acceptanceOf,
   builtGaps,
@@ -220,7 +220,7 @@ async function runBindingFile(
   const result = await runGenerated([target], { ...request, files, choice }, JUDGE, watcher);
   const limited = (result.limited ?? []).map((one) => {
     const binding = native.find((own) => titleOf(own) === one.binding);
-    return binding === undefined ? one : { ...one, limits: ownLimits(one.limits, binding, cwd) };
+    return binding === undefined ? one : { ...one, caveats: ownCaveats(one.caveats, binding, cwd) };
   });
   return { ...result, limited, files: request.files, foreign: foreign.map(titleOf) };
 }
@@ -229,14 +229,16 @@ async function runBindingFile(
  * The check ran in a copy. But a gap must be accepted in the user's own file, and only the project
  * shows which code is built.
  */
-function ownLimits(limits: readonly Limit[], binding: AnyBinding, cwd: string): readonly Limit[] {
+function ownCaveats(
+  caveats: readonly Caveat[],
+  binding: AnyBinding,
+  cwd: string,
+): readonly Caveat[] {
   const { where } = acceptanceOf(binding, cwd);
-  const moved = limits.map(({ gap, ...limit }) =>
-    gap === undefined
-      ? limit
-      : { ...limit, gap: { ...gap, acceptance: { ...gap.acceptance, where } } },
+  const moved = caveats.map((one) =>
+    isGap(one) ? { ...one, acceptance: { ...one.acceptance, where } } : one,
   );
-  return [...moved, ...builtGaps(binding, {}, cwd).map(limitOfGap)];
+  return [...moved, ...builtGaps(binding, {}, cwd)];
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
-import { verdictFields, verdictText } from '../../runner/index.ts';
+import { limitTexts, resultDocument, verdictFields, verdictText } from '../../runner/index.ts';
 import { type Colors, coverageLine, protocolTable } from '../../runner/index-node.ts';
 import {
   alignColumns,
@@ -10,7 +10,6 @@ import {
   groupBy,
   grouped,
   joinBlocks,
-  roundSeconds,
   sumOf,
 } from '../../support/index.ts';
 import {
@@ -72,45 +71,12 @@ function modelDocument(model: ModelReport): unknown {
     verdict,
     complete: result.complete && verdict === 'identical',
     ...(walked && { seed: walked.seed, walks: walked.walks, walkDepth: walked.depth }),
-    states: result.states,
-    transitions: result.transitions,
-    depth: result.depth,
-    actions: Object.fromEntries(result.actions),
-    sequences: result.sequences,
-    ...(result.oneWay === undefined ? {} : { oneWay: true }),
-    live: result.live,
-    wide: result.wide,
+    ...resultDocument(result, traces.length > 0),
     looksBeyond,
-    kit,
-    choices: result.choices,
-    unproved: result.unproved,
-    assumed: result.complete ? result.assumed : undefined,
-    sameness: result.sameness,
-    properties: result.properties && propertiesDocument(result.properties),
-    audit: result.audit,
-    violation: result.violation && {
-      ...result.violation,
-      path: result.violation.path.slice(1).map(({ label }) => label ?? null),
-    },
-    seconds: roundSeconds(result.seconds),
+    kit: kit && { ...kit, limits: limitTexts(result.caveats, 'weakness') },
     cached,
-    message: result.message,
     divergence,
     traces: traces.length === 0 ? undefined : traces.map(traceDocument),
-  };
-}
-
-function propertiesDocument({
-  checked,
-  notChecked,
-  temporal = [],
-  untested = [],
-}: NonNullable<ModelReport['result']['properties']>): object {
-  const names = untested.map(({ name }) => name);
-  return {
-    checked: [...checked, ...temporal],
-    notChecked,
-    ...(names.length > 0 && { untested: names }),
   };
 }
 

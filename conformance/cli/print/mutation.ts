@@ -6,7 +6,7 @@ import {
   type GeneratedMutant,
   type MutationResult,
 } from '../../mutation/index-node.ts';
-import { bound, fact, limitNotes, type Verdict, verdictText } from '../../runner/index.ts';
+import { bound, caveatNotes, fact, type Verdict, verdictText } from '../../runner/index.ts';
 import {
   type Colors,
   type Finding,
@@ -189,7 +189,7 @@ function assessed(run: CodeRun): Assessed {
     untried: untriedOf(run),
     models: [fact('Model', [...models].join(', '))],
     limits: [
-      ...limitNotes(run.limited ?? []),
+      ...caveatNotes(run.limited ?? []),
       bound(
         'Not checked',
         run.files !== undefined && `code outside ${run.files.join(', ')}`,

@@ -8,9 +8,9 @@ import {
   type CheckChange,
   type ModelChange,
   type ModelReview,
+  obstacleOf,
   type Review,
   type StepOutcome,
-  TIME_IS_UP,
 } from '../../workflows/index.ts';
 import { differingModel } from './review-rules.ts';
 import { firstFew, more } from './review-verdict.ts';
@@ -221,14 +221,19 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
       some.map(({ name }) => name),
       most,
     );
-  const lines = (title: string, field: 'unread' | 'leftOut' | 'unproved'): readonly string[] =>
-    [...groupBy(models, (model) => model[field])].flatMap(([why, same]) =>
-      why === undefined || why === TIME_IS_UP ? [] : `${title}: ${namesOf(same)}: ${why}`,
+  const lines = (
+    title: string,
+    reasonOf: (model: ModelReview) => string | undefined,
+  ): readonly string[] =>
+    [...groupBy(models, reasonOf)].flatMap(([why, same]) =>
+      why === undefined ? [] : `${title}: ${namesOf(same)}: ${why}`,
     );
+  const unlessTime = (reason: ModelReview['leftOut']): string | undefined =>
+    reason?.cause === 'time' ? undefined : reason?.message;
   const partial = models
     .filter(
       (model) =>
-        (model.unread ?? model.leftOut ?? TIME_IS_UP) === TIME_IS_UP &&
+        obstacleOf(model) === undefined &&
         model.violated === undefined &&
         !model.complete &&
         !model.awaitsComparison &&
@@ -239,9 +244,9 @@ export function unread({ models }: Review, most: number = Infinity): readonly st
     );
   return [
     ...new Set(models.flatMap(({ warnings = [] }) => warnings.map((text) => `Warning: ${text}`))),
-    ...lines('Not compared', 'unread'),
-    ...lines('Partly compared', 'leftOut'),
-    ...lines('Only tested', 'unproved'),
+    ...lines('Not compared', (model) => unlessTime(model.unread)),
+    ...lines('Partly compared', (model) => unlessTime(model.leftOut)),
+    ...lines('Only tested', (model) => model.unproved),
     ...(partial.length === 0
       ? []
       : [

@@ -78,8 +78,8 @@ export function reviewDocument(review: Review): unknown {
       })),
       partlyCompared: model.partlyCompared ?? [],
       notChecked: model.notChecked ?? [],
-      unread: model.unread ?? null,
-      leftOut: model.leftOut ?? null,
+      unread: model.unread?.message ?? null,
+      leftOut: model.leftOut?.message ?? null,
       unproved: model.unproved ?? null,
       ...(model.hasAllOrders === false && { hasAllOrders: false }),
       seconds: model.seconds,
@@ -188,10 +188,11 @@ function modelFindings(review: Review, model: ModelReview): readonly Finding[] {
   if (failed.length > 0) return failed;
 
   if (isUnfinished(review, model)) {
-    const message = model.unread ?? model.leftOut ?? 'a limit was reached';
+    const message = (model.unread ?? model.leftOut)?.message ?? 'a limit was reached';
     return [problemFinding(of, 'error', { rule: 'incomplete', message, places })];
   }
-  if (model.cannotRun) return [{ ...of, verdict: 'undecided', message: model.unread ?? '' }];
+  if (model.cannotRun)
+    return [{ ...of, verdict: 'undecided', message: model.unread?.message ?? '' }];
   return [{ ...of, verdict: 'passed' }];
 }
 

@@ -2,12 +2,14 @@
 import {
   bound,
   type Claim,
+  caveatNotes,
   commandFact,
   fact,
   finding,
+  hasLimit,
   isClosed,
+  isGap,
   judge,
-  limitNotes,
   unfinished,
   type Verdict,
 } from '../../runner/index.ts';
@@ -88,10 +90,10 @@ export function reviewVerdict(review: Review): Verdict {
       partlyCompared.length > 0 &&
         `the parts of the results of ${firstFew(partlyCompared, MAX_ACTIONS)} that differ between runs or are not data`,
     ),
-    ...limitNotes(
-      models.map(({ binding, limits = [] }) => ({
+    ...caveatNotes(
+      models.map(({ binding, caveats = [] }) => ({
         binding,
-        limits: limits.filter(({ gap }) => gap === undefined || !isClosed(gap, testedParts)),
+        caveats: caveats.filter((one) => !isGap(one) || !isClosed(one, testedParts)),
       })),
     ),
     bound('Never taken', firstFew([...new Set(never)], MAX_ACTIONS)),
@@ -119,8 +121,8 @@ export function boundedModels({
 }
 
 /** Whether one of a model's graphs has only some orders, although its limits do not say so. */
-function assumesOrderAlone({ hasAllOrders, limits = [] }: ModelReview): boolean {
-  return hasAllOrders === false && !limits.some(({ text }) => text.includes('the order of sets'));
+function assumesOrderAlone({ hasAllOrders, caveats = [] }: ModelReview): boolean {
+  return hasAllOrders === false && !hasLimit(caveats, 'someOrders');
 }
 
 /** The result of a review that has no finding and no open gap. */
@@ -226,8 +228,8 @@ function refutedText({ models }: Review): string {
 function unfinishedText(review: Review, open: readonly ModelReview[]): string {
   const { models } = review;
   if (models.every(({ unread }) => unread !== undefined))
-    return `Nothing was compared: ${open[0]?.unread}.`;
-  const [obstacle] = open.flatMap((model) => obstacleOf(model) ?? []);
+    return `Nothing was compared: ${open[0]?.unread?.message}.`;
+  const [obstacle] = open.flatMap((model) => obstacleOf(model)?.message ?? []);
   if (obstacle !== undefined) return `Inconclusive: ${obstacle}.`;
   return isAllNew(review) || isChanged(review)
     ? 'Code and specification agree in the explored part of the models.'

@@ -8,10 +8,10 @@ import {
   constantReader,
   type Divergence,
   type LockstepResult,
-  limitsOf,
   type SearchOptions,
   search,
   sidesOf,
+  statedCaveats,
   typedAs,
 } from '../../runner/index.ts';
 import { messageOf } from '../../support/index.ts';
@@ -23,7 +23,7 @@ import { consequence, type Start } from './consequence.ts';
 export interface Finding
   extends Pick<
     MutantReport,
-    'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer' | 'limits'
+    'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer' | 'caveats'
   > {
   /** `blind` means that the check found a difference, but the original code has it too. */
   readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
@@ -101,7 +101,7 @@ export function findingOf(result: LockstepResult): Finding {
       by: undefined,
       depth,
       message,
-      limits: limitsOf(result),
+      caveats: statedCaveats(result),
     };
   const by = `lockstep: ${differenceText(divergence)}`;
   return {

@@ -1,6 +1,7 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
+import { whyUnproved } from '../../runner/index.ts';
 import type { ModelChoice } from '../../runner/index-node.ts';
 import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
 import { POLL_MS, Pool, type PoolWorker } from '../../support/index-node.ts';
@@ -120,7 +121,7 @@ async function runMutant(
     );
     const report = {
       ...reportOf(mutant, findings, seconds(), failure, together !== undefined),
-      ...(together && { silence, limits: findings.flatMap((one) => one.limits ?? []) }),
+      ...(together && { silence, caveats: findings.flatMap((one) => one.caveats ?? []) }),
     };
     if (TIMED_OUT.test(report.message ?? ''))
       return { ...report, verdict: 'incomplete', by: undefined };
@@ -299,9 +300,9 @@ export function reportOf(
     const message = failure ?? last?.message ?? 'no model was checked';
     return { ...common, verdict: 'incomplete', by: last?.by, message };
   }
-  const doubt = findings.flatMap((f) => f.limits ?? []).find(({ makesPartial }) => makesPartial);
+  const doubt = findings.map(({ caveats = [] }) => whyUnproved(caveats)).find(Boolean);
   if (control && !isOriginal && doubt !== undefined)
-    return { ...common, verdict: 'incomplete', by: undefined, message: doubt.text };
+    return { ...common, verdict: 'incomplete', by: undefined, message: doubt };
   // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
   const verdict = control ? 'equivalent' : 'survived';
   return {

@@ -14,6 +14,7 @@ import {
   type Divergence,
   divergenceOf,
   initialPairs,
+  isLimit,
   NOTHING,
   type Pair,
   type PairCheck,
@@ -337,10 +338,10 @@ export class SharedWalk<S, A extends Tagged> {
           this.examine(program, pair, path),
         );
       });
+      // This search has no binding that could accept a gap, so `conform` judges those.
+      const finding = findingOf({ ...result, caveats: result.caveats.filter(isLimit) });
       // A difference in the original code kills no mutant.
-      return result.divergence === undefined
-        ? findingOf(result)
-        : { ...findingOf(result), verdict: 'incomplete' };
+      return result.divergence === undefined ? finding : { ...finding, verdict: 'incomplete' };
     } catch (error) {
       if (!(error instanceof AllCaught)) throw error;
       return {

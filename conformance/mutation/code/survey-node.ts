@@ -182,7 +182,7 @@ export async function survey(
     });
     if (!options.signal.aborted) requireOriginalPasses(bound, reports);
     originals.push(...reports);
-    limited.push(...reports.map(({ limits = [] }) => ({ binding: bound.protocol, limits })));
+    limited.push(...reports.map(({ caveats = [] }) => ({ binding: bound.protocol, caveats })));
   };
 
   const runAlone = async (bound: Asked, asked: readonly string[]): Promise<void> => {

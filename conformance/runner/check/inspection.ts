@@ -14,7 +14,8 @@ import { pathStep } from '../compare/divergence.ts';
 import type { Around } from '../compare/exhaustive.ts';
 import { STUTTER } from '../compare/labels.ts';
 import type { CodeSuccessor, Pair, PairPath } from '../compare/paired-states.ts';
-import type { LockstepResult, Violation } from '../compare/result.ts';
+import { type LockstepResult, stopped, type Violation, withCaveats } from '../compare/result.ts';
+import { type Limit, limits } from '../notes/caveats.ts';
 import { CHANCE_OR_CLOCK } from '../project/claim.ts';
 import { Properties, type Property, propertyTitle } from '../project/properties.ts';
 import { stepsWithin } from './inner-steps.ts';
@@ -35,14 +36,14 @@ export class Inspection<S, A extends Tagged> {
   private readonly properties: Properties | undefined;
   private readonly seen: Visited = new Visited();
   private violation: Violation | undefined;
-  private readonly unproved: string | undefined;
+  private readonly unproved: readonly Limit[];
   private readonly audit: Audit | undefined;
   private steps = 0;
 
   constructor(model: Model, { properties, audit }: Inspected) {
     this.audit = audit;
     this.properties = properties ? new Properties(model, audit, true) : undefined;
-    if (usesChanceOrClock(model)) this.unproved = CHANCE_OR_CLOCK;
+    this.unproved = limits('unproved', usesChanceOrClock(model) && CHANCE_OR_CLOCK);
   }
 
   /** The search goes on after a violation, so that it does not hide a difference. */
@@ -76,19 +77,12 @@ export class Inspection<S, A extends Tagged> {
     const message =
       violation === undefined ? properties?.error : `${propertyTitle(violation)} does not hold`;
     if (message !== undefined)
-      return {
-        ...result,
-        verdict: 'incomplete',
-        complete: false,
-        message,
-        ...(violation && { violation }),
-      };
+      return { ...stopped(result, { message }), ...(violation && { violation }) };
     return {
-      ...result,
+      ...withCaveats(result, unproved),
       ...(properties && {
         properties: found.complete ? properties.finalSummary : properties.summary,
       }),
-      ...(unproved === undefined ? {} : { unproved, complete: false }),
     };
   }
 

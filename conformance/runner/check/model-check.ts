@@ -28,14 +28,19 @@ import { checkLive, type LiveResult } from '../adapters/check/check.ts';
 import type { Binding, BoundModel } from '../compare/binding.ts';
 import { atOnce, type Coroutine } from '../compare/coroutine.ts';
 import type { OnPair } from '../compare/exhaustive.ts';
-import { type LockstepProgress, type LockstepResult, stoppedResult } from '../compare/result.ts';
+import {
+  type LockstepProgress,
+  type LockstepResult,
+  stopped,
+  stoppedResult,
+} from '../compare/result.ts';
 import { DEFAULT_SEED, searchWaiting } from '../compare/search.ts';
 import { UnfitValue } from '../compare/sides.ts';
+import { withAcceptance } from '../notes/caveats.ts';
 import { acceptanceOf } from '../project/acceptance.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
-import { gapsOf } from './limits.ts';
 import { limitOf } from './stops.ts';
 import { withTemporalProperties } from './temporal.ts';
 import { untestedGaps } from './untested-gaps.ts';
@@ -131,20 +136,16 @@ class ModelCheck {
       result: stoppedResult(limitOf(error), this.last),
       paths: undefined,
     }));
-    const { unchecked = [], ...found } = result;
     const { selected, cwd = process.cwd() } = this.loaded;
     const coverage = this.program?.coverage();
-    const gaps = [
-      ...(unchecked.length > 0 ? gapsOf(unchecked, acceptanceOf(selected.binding, cwd)) : []),
+    const caveats = [
+      ...withAcceptance(result.caveats, () => acceptanceOf(selected.binding, cwd)),
       // With the relation `refines`, a state that only the specification reaches may test it.
       ...(selected.binding.relation === 'refines'
         ? []
-        : untestedGaps(found.properties, this.loaded.model, cwd)),
+        : untestedGaps(result.properties, this.loaded.model, cwd)),
     ];
-    return {
-      result: { ...found, ...(gaps.length > 0 && { gaps }), ...(coverage && { coverage }) },
-      paths,
-    };
+    return { result: { ...result, caveats, ...(coverage && { coverage }) }, paths };
   }
 
   private async check(): Promise<LiveResult> {
@@ -192,7 +193,7 @@ class ModelCheck {
           isRecorded: over !== 'second stage',
           walks: over === 'system' ? walks : undefined,
         }),
-      stopped: (why) => stoppedResult(why, this.last),
+      stopped: (message) => stoppedResult({ message }, this.last),
       onProgress: (counts) =>
         this.onProgress({ ...this.last, ...(counts && { ...counts, seconds: seconds() }) }),
     });
@@ -244,7 +245,7 @@ class ModelCheck {
     if (unfit === undefined || result.verdict !== 'identical') return result;
     const name = this.loaded.model.module.variables[unfit.variable]?.name;
     const message = `the code is not deterministic: it gave ${name} a value that did not occur when the same steps were repeated`;
-    return { ...result, verdict: 'incomplete', complete: false, message };
+    return stopped(result, { message });
   }
 
   private async wide<S, A extends Tagged>(

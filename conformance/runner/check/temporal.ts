@@ -4,7 +4,12 @@
  */
 import { type CheckResult, checkModel, formatLoc, type Model } from '../../checker/index.ts';
 import { actionText } from '../compare/action-text.ts';
-import type { LockstepResult, SearchedProperties, Violation } from '../compare/result.ts';
+import {
+  type LockstepResult,
+  type SearchedProperties,
+  stopped,
+  type Violation,
+} from '../compare/result.ts';
 import { untestedIn } from '../project/untested.ts';
 
 /**
@@ -40,8 +45,7 @@ export function withTemporalProperties(
     violation === undefined
       ? `${names.join(', ')} could not be checked (${found.message})`
       : `property ${violation.name} does not hold${endText(violation)}`;
-  const failed = { verdict: 'incomplete', complete: false, message } as const;
-  return { ...result, ...failed, ...(violation && { violation }) };
+  return { ...stopped(result, { message }), ...(violation && { violation }) };
 }
 
 /** The comparison has checked the other properties, and it ignores a symmetry too. */

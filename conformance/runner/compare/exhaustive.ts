@@ -12,8 +12,8 @@ import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
 import { type PairCheck, pairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
-import { assumedBy, doubtBy, type Entry, invalidBy, Reached, stepHash } from './reached.ts';
-import { type LockstepProgress, type LockstepResult, Tally } from './result.ts';
+import { type Entry, invalidBy, limitsBy, Reached, stepHash } from './reached.ts';
+import { type LockstepProgress, type LockstepResult, Tally, withCaveats } from './result.ts';
 import { type Sides, sidesOf } from './sides.ts';
 
 export interface LockstepOptions {
@@ -140,15 +140,12 @@ class Exhaustive<S, A extends Tagged> {
       if (stop !== undefined) return stop;
     }
     const shortfall = this.tally.shortfall();
-    if (shortfall !== undefined) return this.result('incomplete', shortfall);
+    if (shortfall !== undefined) return { ...this.result('incomplete'), ...shortfall };
     if (this.sides.running !== undefined) return this.result('identical');
     const { sameness } = this.reached;
     const invalid = invalidBy(sameness);
     if (invalid !== undefined) return { ...this.result('incomplete', invalid), sameness };
-    const unproved = doubtBy(sameness);
-    if (unproved !== undefined)
-      return { ...this.result('identical'), complete: false, sameness, unproved };
-    return { ...this.result('identical'), sameness, assumed: assumedBy(sameness) };
+    return withCaveats({ ...this.result('identical'), sameness }, limitsBy(sameness));
   }
 
   /** Expands one level of the search, and returns a result if the check ends there. */

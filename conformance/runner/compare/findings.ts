@@ -128,8 +128,4 @@ export interface InferredSummary {
   readonly taken: readonly string[];
   /** True if each step of either side was one step of the other. */
   readonly isOneToOne: boolean;
-  /** True if a delivery has taken a step that the binding has not named. */
-  readonly isGuessed: boolean;
-  /** The variables that `read` leaves out. */
-  readonly omitted: readonly string[];
 }

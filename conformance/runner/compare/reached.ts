@@ -34,6 +34,7 @@
  * or only in one of two equal objects, and checks what each verdict claims.
  */
 import { Random, Visited } from '../../checker/index.ts';
+import { type Limit, limits } from '../notes/caveats.ts';
 import { type CodeKey, mix } from './code-hash.ts';
 import type { SpecState } from './collector.ts';
 
@@ -374,13 +375,6 @@ function orderB(node: Keyed): number {
 
 const ORDER = 'the order of sets, maps and object keys';
 
-/** The reason why a search that found no difference is not exhaustive. */
-export function doubtBy({ formMatters, hasAllForms }: Sameness): string | undefined {
-  return formMatters && !hasAllForms
-    ? `the code's steps depend on ${ORDER} or on hidden fields, and there are too many orders to try them all`
-    : undefined;
-}
-
 /** The reason why a search is not valid. */
 export function invalidBy({ copyDiffers }: Sameness): string | undefined {
   return copyDiffers
@@ -388,14 +382,17 @@ export function invalidBy({ copyDiffers }: Sameness): string | undefined {
     : undefined;
 }
 
-/** What an exhaustive search takes on trust, as clauses for the verdict. */
-export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
+/** The limits of a search that has found no difference. */
+export function limitsBy({ formMatters, hasAllForms }: Sameness): readonly Limit[] {
+  const doubt = `the code's steps depend on ${ORDER} or on hidden fields, and there are too many orders to try them all`;
+  if (formMatters && !hasAllForms) return [{ kind: 'unproved', id: 'someOrders', text: doubt }];
+
+  const text = `${ORDER} does not matter, because only a sample of the orders was tried`;
   return [
-    ...(hasAllForms
-      ? []
-      : [
-          `the search assumes that ${ORDER} does not matter, because only a sample of the orders was tried`,
-        ]),
-    "the search assumes that only a state's data matters, not object identity, hidden fields or outer variables",
+    ...(hasAllForms ? [] : [{ kind: 'premise', id: 'someOrders', text } as const]),
+    ...limits(
+      'premise',
+      "only a state's data matters, not object identity, hidden fields or outer variables",
+    ),
   ];
 }

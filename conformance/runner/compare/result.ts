@@ -1,8 +1,9 @@
 /** The results of the lockstep check, and the counters that produce them. */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ActionCoverage, AuditSummary, UntestedFormula } from '../../checker/index.ts';
-import { stopwatch } from '../../support/index.ts';
-import type { Gap, Unchecked } from '../notes/notes.ts';
+import { INTERRUPTED, stopwatch } from '../../support/index.ts';
+import { type Caveat, isLimit, united, whyUnproved } from '../notes/caveats.ts';
+import type { Gap } from '../notes/notes.ts';
 import type { UntakenChoice } from './choices.ts';
 import type { Divergence, InferredSummary, PathStep } from './findings.ts';
 import { type Label, STUTTER } from './labels.ts';
@@ -24,20 +25,12 @@ export interface LongRuns {
   readonly calls: number;
 }
 
-/** How much the check of a stateful system has shown. */
-export interface LiveSummary {
+/** What only the check of a stateful system measures. */
+export interface LiveFigures {
   /** The variables that were compared with the code. */
   readonly compared: readonly string[];
-  /** The variables that only the specification has. */
-  readonly notCompared: readonly string[];
-  /** The reason why the code may have behaviour that the search did not compare. */
-  readonly unproved?: string;
-  /** Describes work that was still running when an action returned. */
-  readonly pending?: string;
   /** They help to read a difference. */
   readonly notes?: readonly string[];
-  /** The kinds of behaviour that the search has left out, such as overlapping calls. */
-  readonly notTried?: readonly string[];
   /** The seed of the test sequences, if they replaced the search. */
   readonly seed?: number;
   readonly longRuns?: LongRuns;
@@ -50,12 +43,8 @@ export interface LiveSummary {
     /** The ordered pairs of calls that conflict in these states. */
     readonly conflicts?: { readonly tried: number; readonly all: number };
   };
-  /** What the comparison takes on trust. */
-  readonly limits: readonly string[];
   /** Set if no breadth-first search has found the divergence, so that a shorter path may exist. */
   readonly isPathLonger?: true;
-  /** The specification's actions that the code never took. */
-  readonly neverTaken: readonly string[];
   /** How often the code took each of the binding's `deviations`. */
   readonly deviations: Readonly<Record<string, number>>;
 }
@@ -92,7 +81,17 @@ export interface Violation {
   readonly loop?: number;
 }
 
-export interface LockstepResult {
+/** The reason why a check without a difference is incomplete. */
+export interface Stop {
+  readonly message: string;
+  /** Set if some code treats this reason specially, because no code may read the message. */
+  readonly cause?: 'interrupted' | 'noStep' | undefined;
+}
+
+export const INTERRUPTION: Stop = { message: INTERRUPTED, cause: 'interrupted' };
+
+/** A new caveat belongs in `caveats`, and needs no field. merge.ts has a rule for each field. */
+export interface LockstepResult extends Pick<Stop, 'cause'> {
   /**
    * `identical` means that no difference was found. It shows that none exists only if `complete` is
    * true.
@@ -115,27 +114,22 @@ export interface LockstepResult {
    * step.
    */
   readonly sequences?: readonly Sequence[];
-  /**
-   * Set if the relation is `refines` and the binding has no `owed`, so that the check cannot detect
-   * skipped steps.
-   */
-  readonly oneWay?: true;
   readonly seconds: number;
   readonly divergence: Divergence | undefined;
   readonly message: string | undefined;
+  /** The limits of the check, and its gaps, whether the binding accepts them or not. */
+  readonly caveats: readonly Caveat[];
   /** Coverage of the guards of the specification's actions, if it was measured. */
   readonly coverage?: readonly ActionCoverage[];
   /**
    * The number of states at each depth, starting with the initial states. Absent for random walks.
    */
   readonly levels?: readonly number[];
-  readonly live?: LiveSummary;
-  readonly inferred?: Omit<InferredSummary, 'taken'>;
-  /** With the relation `refines`, the specification's actions that pure code never took. */
+  readonly live?: LiveFigures;
+  readonly inferred?: Pick<InferredSummary, 'isOneToOne'>;
+  /** The specification's actions that the code never took, if `actions` may not show them. */
   readonly untakenSteps?: readonly string[];
   readonly wide?: WideSummary;
-  /** They help to read a difference. */
-  readonly notes?: readonly string[];
   readonly choices?: readonly UntakenChoice[];
   /**
    * Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks`
@@ -144,24 +138,30 @@ export interface LockstepResult {
   readonly properties?: SearchedProperties;
   /** With a violation, the verdict is `incomplete`. */
   readonly violation?: Violation;
-  /** Set if calls were matched with the specification's choices in only some of the states. */
-  readonly hasSampledChoices?: true;
-  /** The gaps as a search finds them. `checkBinding` turns them into `gaps`. */
-  readonly unchecked?: readonly Unchecked[];
-  /** What the check has noticed and not checked, whether the binding accepts it or not. */
-  readonly gaps?: readonly Gap[];
-  /** The reason why a search without a difference is not exhaustive. */
-  readonly unproved?: string;
   /** For pure code, how far the search has tested that equal states behave alike. */
   readonly sameness?: Sameness;
-  /** What an exhaustive search of pure code takes on trust. */
-  readonly assumed?: readonly string[];
   /** What the reference interpreter evaluated again. */
   readonly audit?: AuditSummary;
 }
 
-/** The message of a check in which neither side could take a step. */
-export const NO_STEP = 'no step was compared';
+/** A result that can pass between threads. A divergence cannot, because it has a state of the code. */
+export type PlainResult = Omit<LockstepResult, 'divergence'>;
+
+/** Adds caveats. A result with a reason why it is only a test is no longer complete. */
+export function withCaveats<R extends PlainResult>(result: R, more: readonly Caveat[]): R {
+  const caveats = united([result.caveats, more]);
+  return { ...result, caveats, complete: result.complete && whyUnproved(caveats) === undefined };
+}
+
+/** The caveats that a verdict states. Only an exhaustive search needs premises. */
+export function statedCaveats({ caveats, complete }: PlainResult): readonly Caveat[] {
+  return caveats.filter((caveat) => complete || !isLimit(caveat) || caveat.kind !== 'premise');
+}
+
+/** Makes a result incomplete. It replaces the cause too, which must always fit the message. */
+export function stopped<R extends PlainResult>(result: R, { message, cause }: Stop): R {
+  return { ...result, verdict: 'incomplete', complete: false, message, cause };
+}
 
 /** The progress of a running check. */
 export interface LockstepProgress {
@@ -175,7 +175,7 @@ export interface LockstepProgress {
 }
 
 /** The partial result of a check that was stopped. */
-export function stoppedResult(message: string, last?: LockstepProgress): LockstepResult {
+export function stoppedResult(stop: Stop, last?: LockstepProgress): LockstepResult {
   const { states = 0, transitions = 0, depth = 0, seconds = 0 } = last ?? {};
   return {
     verdict: 'incomplete',
@@ -186,12 +186,13 @@ export function stoppedResult(message: string, last?: LockstepProgress): Lockste
     actions: new Map(),
     seconds,
     divergence: undefined,
-    message,
+    caveats: [],
+    ...stop,
   };
 }
 
 /** A result without the fields that `Tally` adds. */
-type Ending = Omit<LockstepResult, 'transitions' | 'actions' | 'sequences' | 'oneWay' | 'seconds'>;
+type Ending = Omit<LockstepResult, 'transitions' | 'actions' | 'sequences' | 'caveats' | 'seconds'>;
 
 /** Counts the steps of a check. */
 export class Tally<S, A extends Tagged> {
@@ -221,24 +222,22 @@ export class Tally<S, A extends Tagged> {
   }
 
   /** The reason why a check that has found no difference does not pass, if there is one. */
-  shortfall(): string | undefined {
-    if (this.steps === 0) return NO_STEP;
+  shortfall(): Stop | undefined {
+    if (this.steps === 0) return { message: 'no step was compared', cause: 'noStep' };
     const { unwritten } = this.sides;
-    return unwritten.size > 0 ? `not written yet: ${[...unwritten].join(', ')}` : undefined;
+    if (unwritten.size === 0) return undefined;
+    return { message: `not written yet: ${[...unwritten].join(', ')}` };
   }
 
   /** Adds the counts and the elapsed time to a result. */
   result(ending: Ending): LockstepResult {
     const choices = this.sides.choices?.list() ?? [];
-    const unchecked = this.sides.unchecked();
-    const { told } = this.sides;
     return {
       ...ending,
       transitions: this.transitions,
       ...this.counts(),
       ...(choices.length === 0 ? {} : { choices }),
-      ...(unchecked.length === 0 ? {} : { unchecked }),
-      ...(told?.isSample && told.hasMatched ? { hasSampledChoices: true } : {}),
+      caveats: this.sides.caveats(),
       seconds: this.seconds(),
     };
   }
@@ -247,10 +246,7 @@ export class Tally<S, A extends Tagged> {
    * Counts steps by the specification's action names. With the relation `refines`, counts by the
    * code's names and adds the sequences.
    */
-  private counts(): Pick<
-    LockstepResult,
-    'actions' | 'sequences' | 'oneWay' | 'inferred' | 'untakenSteps'
-  > {
+  private counts(): Pick<LockstepResult, 'actions' | 'sequences' | 'inferred' | 'untakenSteps'> {
     const { sides } = this;
     if (sides.relation === 'identical' && !sides.isInferred)
       return { actions: sides.coverage(this.byLabel, this.byType) };
@@ -271,7 +267,6 @@ export class Tally<S, A extends Tagged> {
       actions,
       sequences,
       ...(sides.running === undefined && { untakenSteps }),
-      ...(sides.isOneWay ? { oneWay: true } : {}),
     };
   }
 

@@ -16,6 +16,7 @@ import {
   usageError,
 } from '../../checker/index.ts';
 import { getOrCompute, once, oneLine, truncate } from '../../support/index.ts';
+import { type Caveat, limits, ONE_WAY } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { Abstractions, type PartValue } from './abstraction.ts';
 import { callText } from './action-text.ts';
@@ -408,6 +409,17 @@ export class Sides<S, A extends Tagged> extends Labels {
   /** Matches the choices of pure code in only a sample of the states. */
   sampleChoices(): void {
     if (this.told !== undefined) this.told.isSample = true;
+  }
+
+  /** The gaps and limits of the comparisons so far. */
+  caveats(): readonly Caveat[] {
+    const { told } = this;
+    const sampled = 'each call was matched with its own choice only in a sample of the states';
+    return [
+      ...this.unchecked(),
+      ...limits('weakness', told?.isSample && told.hasMatched && sampled),
+      ...(this.isOneWay ? [ONE_WAY] : []),
+    ];
   }
 
   /** The gaps in the comparisons of pure code so far. */

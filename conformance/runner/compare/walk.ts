@@ -53,7 +53,7 @@ export function* walksWaiting<S, A extends Tagged>(
   let steps = 0;
 
   const divergence = yield* walkAll();
-  const message = divergence === undefined ? tally.shortfall() : undefined;
+  const shortfall = divergence === undefined ? tally.shortfall() : undefined;
   const unknown = rare.find(
     (name) =>
       !sides.actionTypes.includes(name) && !program.instances.some((one) => one.name === name),
@@ -61,14 +61,15 @@ export function* walksWaiting<S, A extends Tagged>(
   if (unknown !== undefined && divergence === undefined)
     onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
   if (onWarning !== undefined) for (const { text } of sides.doubts()) onWarning(text);
-  const verdict = message === undefined ? 'identical' : 'incomplete';
+  const verdict = shortfall === undefined ? 'identical' : 'incomplete';
   return tally.result({
     verdict: divergence ? 'divergent' : verdict,
     complete: false,
     states: visited.count,
     depth,
     divergence,
-    message,
+    message: undefined,
+    ...shortfall,
   });
 
   function* walkAll(): Coroutine<Divergence | undefined> {

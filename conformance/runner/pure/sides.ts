@@ -22,6 +22,7 @@ import type { PairCheck } from '../compare/pair.ts';
 import { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { type Mismatch, Sides } from '../compare/sides.ts';
 import type { SpecEdge, SpecNode } from '../compare/spec-graph.ts';
+import { type Caveat, limits, unread } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { Actions } from './actions.ts';
 import { isSameKey } from './canonical.ts';
@@ -177,10 +178,20 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     ];
   }
 
+  override caveats(): readonly Caveat[] {
+    const guess =
+      'a message that `steps` does not name may stand for any step that fits its result';
+    return [
+      ...super.caveats(),
+      ...limits('assumption', this.experience.isGuessed && guess),
+      ...unread(this.plain.omit),
+    ];
+  }
+
   override inferred(): InferredSummary {
-    const { taken, isOneToOne, isGuessed } = this.experience;
+    const { taken, isOneToOne } = this.experience;
     const hasDeparted = this.departures.unchecked().length > 0;
-    return { taken, isGuessed, isOneToOne: isOneToOne && !hasDeparted, omitted: this.plain.omit };
+    return { taken, isOneToOne: isOneToOne && !hasDeparted };
   }
 
   override described(

@@ -29,7 +29,7 @@ import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
 import type { LockstepResult } from '../compare/result.ts';
 import { type Sides, sidesOf } from '../compare/sides.ts';
-import type { Unchecked } from '../notes/notes.ts';
+import { type Caveat, isGapOf } from '../notes/caveats.ts';
 import { stateDifferences } from '../report/diff.ts';
 
 /**
@@ -194,17 +194,14 @@ export class Replayer<S, A extends Tagged> {
           : startsApart(initial.divergence);
       results.push({ name: trace.name, ...outcome });
     }
-    const limits = sides.isOneWay ? ({ oneWay: true } as const) : {};
-    const unchecked = withoutSkippable(sides.unchecked());
     const inferred = sides.inferred?.();
     // The traces that the code leads lack an action that has no effect, or that of another one.
     if (sides.relation === 'refines')
       for (const name of inferred?.taken ?? []) taken.set(name, taken.get(name) || 1);
     return {
       ...summary(results),
-      ...limits,
-      ...(inferred && { inferred: { ...inferred, isOneToOne: false } }),
-      unchecked,
+      ...(inferred && { inferred: { isOneToOne: false } }),
+      caveats: withoutSkippable(sides.caveats()),
       actions: taken,
       seconds: seconds(),
     };
@@ -236,8 +233,8 @@ export class Replayer<S, A extends Tagged> {
 /**
  * A trace names the steps that the code must take, and is too short to show what is never required.
  */
-export function withoutSkippable(unchecked: readonly Unchecked[]): readonly Unchecked[] {
-  return unchecked.filter(({ of }) => of !== 'skippable');
+export function withoutSkippable(caveats: readonly Caveat[]): readonly Caveat[] {
+  return caveats.filter((caveat) => !isGapOf('skippable', caveat));
 }
 
 function startsApart(divergence: Divergence): TraceOutcome {
@@ -256,7 +253,7 @@ function startsApart(divergence: Divergence): TraceOutcome {
  */
 export function summary(
   results: readonly TraceResult[],
-): Omit<ReplayResult, 'actions' | 'seconds'> {
+): Omit<ReplayResult, 'actions' | 'caveats' | 'seconds'> {
   const worst =
     results.find((r) => r.divergence !== undefined) ??
     results.find((r) => r.verdict === 'divergent') ??
@@ -273,6 +270,7 @@ export function summary(
       results.length === 0
         ? 'there is no trace to replay'
         : worst && `${worst.name}: ${worst.message}`,
+    cause: undefined,
     traces: results,
   };
 }

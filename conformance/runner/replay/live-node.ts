@@ -18,10 +18,9 @@ import {
 } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
-import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
-import { NO_STEP } from '../compare/result.ts';
-import type { Unchecked } from '../notes/notes.ts';
+import { withCaveats } from '../compare/result.ts';
+import { type Caveat, isLimit, limits, united, withoutLimit } from '../notes/caveats.ts';
 import { IdleCalls } from './idle-calls.ts';
 import {
   DEFAULT_OPTIONS,
@@ -197,13 +196,10 @@ export class LiveReplayer {
     const { races } = binding.live;
     const taken = replayer.lastSteps.map(({ action }) => action);
     const waits = this.waitsIn([...model.graph.expanded.flatMap(edgesFrom), ...taken]);
-    const uncheckedWith = (more: readonly Unchecked[]): readonly Unchecked[] => [
-      ...(passed.unchecked ?? []),
-      ...more,
-      ...waits.flatMap(({ type }) => (mayWait.has(type) ? [] : endlessWait(type))),
-    ];
+    const endlessWaits = (): readonly Caveat[] =>
+      waits.flatMap(({ type }) => (mayWait.has(type) ? [] : endlessWait(type)));
     if (races === undefined || this.driver?.isAsync !== true)
-      return { ...passed, unchecked: uncheckedWith([]) };
+      return withCaveats(passed, endlessWaits());
 
     const calls = taken.map(({ action }) => action);
     const { result, resumed } = yield* runSequences(
@@ -215,16 +211,14 @@ export class LiveReplayer {
       },
     );
     // The test sequences take no step if the trace starts outside the model's constraints.
-    if (result.verdict !== 'identical' && result.message !== NO_STEP)
+    if (result.verdict !== 'identical' && result.cause !== 'noStep')
       return resultFor(trace, result);
 
     for (const type of resumed) mayWait.add(type);
-    const notTried = [
-      ...(passed.live.notTried ?? []).filter((text) => !text.endsWith(IDLE_TIMER)),
-      ...(result.live?.notTried ?? []),
-    ];
-    const unchecked = uncheckedWith(result.unchecked ?? []);
-    return { ...passed, unchecked, live: { ...passed.live, notTried: [...new Set(notTried)] } };
+    // The trace has passed without the test sequences, so their other limits do not weaken it.
+    const more = result.caveats.filter((caveat) => !isLimit(caveat) || caveat.kind === 'untried');
+    const earlier = withoutLimit(passed.caveats, 'idleTimer');
+    return { ...passed, caveats: united([earlier, more, endlessWaits()]) };
   }
 
   /** The first wait of each type of call that has not been seen to return after one. */
@@ -270,6 +264,7 @@ function incomplete({ name }: NamedTrace, message: string): ReplayResult {
   return {
     ...summary([{ name, verdict: 'incomplete', ...outcome }]),
     actions: new Map(),
+    caveats: [],
     seconds: 0,
   };
 }
@@ -288,17 +283,10 @@ function* replayed(
   const result = yield* replayer.run([trace], following);
   const notTried =
     model.graph.options.driver.notTried?.(model.description.concurrency !== undefined) ?? [];
-  const live = {
-    ...model.variables.summary(),
-    notTried,
-    limits: [...model.limits(), ...probes.limits],
-    neverTaken: [],
-    deviations: {},
-  };
-  return {
-    ...result,
-    live,
-    unchecked: withoutSkippable(model.unchecked()),
-    ...(model.isOneWay ? { oneWay: true } : {}),
-  };
+  const live = { compared: model.variables.summary().compared, deviations: {} };
+  return withCaveats({ ...result, live, untakenSteps: [] }, [
+    ...withoutSkippable(model.caveats()),
+    ...limits('weakness', ...probes.limits),
+    ...notTried,
+  ]);
 }

@@ -17,9 +17,9 @@ import {
   type Reply,
 } from '../adapters/contract/contract.ts';
 import { Stuck } from '../adapters/pending-work/waiter.ts';
-import { IDLE_TIMER } from '../adapters/scheduler/seen.ts';
 import { finished } from '../compare/coroutine.ts';
-import type { LiveSummary, PropertySummary } from '../compare/result.ts';
+import type { LiveFigures, PropertySummary } from '../compare/result.ts';
+import { type Caveat, limits, unread, withoutLimit } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import type { Selected } from '../project/catalogue.ts';
 import {
@@ -55,8 +55,8 @@ export interface PlainReplayed extends Ending {
   readonly name: string;
   /** The type of the action in each step. */
   readonly taken: readonly string[];
-  readonly live: LiveSummary;
-  readonly unchecked: readonly Unchecked[];
+  readonly live: LiveFigures;
+  readonly caveats: readonly Caveat[];
   /** Set if a specification has followed the trace. */
   readonly followed?: Followed;
   readonly seconds: number;
@@ -171,27 +171,19 @@ export class PlainReplay {
       .then((found) => this.withNotes(found))
       .finally(() => finished(this.follower.release(true)).finally(() => this.driver.close()));
     const { binding, file, taken, driver } = this;
-    const { notCompared } = this.omitted;
-    const compared = this.omitted.compared.toSorted();
-    const limits = [...this.limits];
-    const live = {
-      compared,
-      notCompared,
-      limits,
-      notTried: (driver.notTried?.(false) ?? []).filter((text) => !text.endsWith(IDLE_TIMER)),
-      neverTaken: [],
-      deviations: {},
-    };
+    const gaps = [...this.unchecked, ...(driver.unawaited ?? [])];
     return {
       ...ending,
       binding,
       name: file.name,
       taken,
-      live,
-      unchecked: uniqueBy(
-        [...this.unchecked, ...(driver.unawaited ?? [])],
-        ({ of, name }) => `${of} ${name}`,
-      ),
+      live: { compared: this.omitted.compared.toSorted(), deviations: {} },
+      caveats: [
+        ...uniqueBy(gaps, ({ of, name }) => `${of} ${name}`),
+        ...limits('weakness', ...this.limits),
+        ...unread(this.omitted.notCompared),
+        ...withoutLimit(driver.notTried?.(false) ?? [], 'idleTimer'),
+      ],
       seconds: this.seconds(),
     };
   }

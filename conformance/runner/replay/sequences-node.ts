@@ -59,9 +59,9 @@ export function* runSequences(
   try {
     const stage = new SequenceStage(program, binding, recorded, options, undefined);
     const { result, live, learned } = yield* stage.run();
-    const { unchecked = [], ...found } = summarized(live, result);
+    const found = summarized(live, result);
     return {
-      result: { ...found, unchecked: withoutSkippable(unchecked) },
+      result: { ...found, caveats: withoutSkippable(found.caveats) },
       resumed: learned.mayWait,
     };
   } finally {

@@ -24,6 +24,7 @@ import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { Values } from '../adapters/values/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { type LockstepResult, stoppedResult } from '../compare/result.ts';
+import { united } from '../notes/caveats.ts';
 import { withPlaces } from '../project/binding-errors.ts';
 import { type Catalogue, isOwnCatalogue, modelsOf, type Selected } from '../project/catalogue.ts';
 import { modelOfConfig } from '../project/module-models.ts';
@@ -226,8 +227,8 @@ export class Session {
     // Each model that the user has named gets a report.
     if (this.wanted.model !== undefined && worst !== undefined && isPass(worst))
       return results.filter(isPass).map((one) => ({ ...one, lacks }));
-    const unchecked = results.flatMap(({ result }) => result.unchecked ?? []);
-    if (worst !== undefined) return { ...worst, lacks, result: { ...worst.result, unchecked } };
+    const caveats = united(results.map(({ result }) => result.caveats));
+    if (worst !== undefined) return { ...worst, lacks, result: { ...worst.result, caveats } };
     const broken = rest.find(
       ({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole,
     );
@@ -268,7 +269,8 @@ export class Session {
     if (ran.verdict === 'divergent') return ran;
 
     const [fault] = fitting.flatMap(
-      (one) => propertyFault(one, namedTrace(file, one.trace), stoppedResult('')) ?? [],
+      (one) =>
+        propertyFault(one, namedTrace(file, one.trace), stoppedResult({ message: '' })) ?? [],
     );
     const followed = {
       models: fitting.map((one) => one.on.about.selected),

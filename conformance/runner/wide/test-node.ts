@@ -124,11 +124,9 @@ class WideTest<S, A extends Tagged> {
     const farStates = comparer.states;
     const divergence = inRun ?? (await this.generatedStates());
     const { states, tally, sizes } = comparer;
-    const message =
-      divergence === undefined
-        ? (this.errorText() ?? this.refusalText() ?? tally.shortfall())
-        : undefined;
-    const verdict = message === undefined ? 'identical' : 'incomplete';
+    const message = divergence === undefined ? (this.errorText() ?? this.refusalText()) : undefined;
+    const shortfall = (divergence ?? message) === undefined ? tally.shortfall() : undefined;
+    const verdict = (message ?? shortfall) === undefined ? 'identical' : 'incomplete';
     const { runs, steps, depth } = this;
     const wide = {
       seed: this.options.seed,
@@ -145,6 +143,7 @@ class WideTest<S, A extends Tagged> {
       depth,
       divergence,
       message,
+      ...shortfall,
       wide,
     });
   }

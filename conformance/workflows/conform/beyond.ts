@@ -5,7 +5,13 @@
  * that constraint.
  */
 import { KeptProgram, type Model } from '../../checker/index.ts';
-import { acceptingLines, DEFAULT_SEED, gap, type LockstepResult } from '../../runner/index.ts';
+import {
+  acceptingLines,
+  DEFAULT_SEED,
+  gap,
+  type LockstepResult,
+  withCaveats,
+} from '../../runner/index.ts';
 import {
   acceptanceOf,
   isLive,
@@ -49,14 +55,14 @@ export async function lookBeyond(
     );
   const kept = names.filter((name) => binding.accept?.beyond?.includes(name));
   const left = names.filter((name) => !kept.includes(name));
-  const gaps = [...(searched.gaps ?? []), ...gapsFor(kept)];
-  if (left.length === 0) return { result: { ...searched, gaps } };
+  const result = withCaveats(searched, gapsFor(kept));
+  if (left.length === 0) return { result };
 
   const wider = keeping(model, kept);
   const { divergence, message } = await takeLongWalks(context, wider);
   if (divergence === undefined) {
-    if (message === undefined) return { result: { ...searched, gaps }, hasRun: true };
-    return { result: { ...searched, gaps: [...gaps, ...gapsFor(left, `, because ${message}`)] } };
+    if (message === undefined) return { result, hasRun: true };
+    return { result: withCaveats(result, gapsFor(left, `, because ${message}`)) };
   }
 
   const notes = acceptingLines(gapsFor(left)).map(
@@ -64,7 +70,12 @@ export async function lookBeyond(
       `this difference is beyond the constraints. If the code is not meant for such states, add this to ${where}:\n  ${lines.join()}`,
   );
   return {
-    result: { ...searched, verdict: 'divergent', complete: false, divergence, notes },
+    result: {
+      ...searched,
+      verdict: 'divergent',
+      complete: false,
+      divergence: { ...divergence, notes: [...(divergence.notes ?? []), ...notes] },
+    },
     context: { ...context, model: wider, task: { mode: 'wide', seed: DEFAULT_SEED } },
     hasRun: true,
   };

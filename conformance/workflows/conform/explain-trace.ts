@@ -13,7 +13,6 @@ import {
   constantsIn,
   failureText,
   type Guard,
-  gapsOf,
   guardText,
   type ReplayFailure,
   reportModel,
@@ -24,6 +23,7 @@ import {
   type TraceResult,
   titleOf,
   typedAs,
+  withAcceptance,
 } from '../../runner/index.ts';
 import {
   acceptanceOf,
@@ -57,10 +57,13 @@ export function traceReport(
   const { on } = replayed;
   const { selected, spec, model } = on.about;
   const context = { ...run, selected, model };
-  const { traces, unchecked = [], ...compared } = replayed.result;
+  const { traces, ...compared } = replayed.result;
   const origin = originOf(run.catalogue, selected, run.cwd);
   const built = builtGaps(selected.binding, run.catalogue, run.cwd);
-  const result = { ...compared, gaps: [...gapsOf(unchecked, origin.acceptance), ...built] };
+  const result = {
+    ...compared,
+    caveats: [...withAcceptance(compared.caveats, () => origin.acceptance), ...built],
+  };
   const { checked, notChecked } = on.properties().summary;
   const properties = { checked, notChecked: [...on.about.unused, ...notChecked] };
   const report = {
@@ -96,7 +99,7 @@ function plainReport(
   { catalogue, cwd }: Pick<Context, 'catalogue' | 'cwd'>,
 ): ModelReport {
   const { binding, taken, live, seconds, nearest, followed, error, ...rest } = replayed;
-  const { path = [], notes = [], unchecked, ...outcome } = rest;
+  const { path = [], notes = [], caveats, ...outcome } = rest;
   const { name, verdict, stateNumber = 0 } = outcome;
   const { step, differences = [] } = nearest ?? {};
   const message = outcome.message && `${name}: ${outcome.message}`;
@@ -131,7 +134,7 @@ function plainReport(
   const [selected] = followed?.models ?? [];
   const steps = taken.length;
   return {
-    ...emptyReport(`${binding.protocol} (traces only)`, ''),
+    ...emptyReport(`${binding.protocol} (traces only)`),
     tracesOnly: true,
     ...(selected && { binding: titleOf(binding), origin: originOf(catalogue, selected, cwd) }),
     ...(followed !== undefined && { unapplied: followed.changes }),
@@ -148,8 +151,9 @@ function plainReport(
       actions,
       seconds,
       live,
-      gaps: [
-        ...gapsOf(unchecked, acceptanceOf(binding, cwd)),
+      untakenSteps: [],
+      caveats: [
+        ...withAcceptance(caveats, () => acceptanceOf(binding, cwd)),
         ...builtGaps(binding, catalogue, cwd),
       ],
       ...(followed && { properties: followed.properties }),

@@ -19,6 +19,7 @@ import {
   BindingError,
   type BoundModel,
   DEFAULT_SEED,
+  INTERRUPTION,
   type LockstepProgress,
   stoppedResult,
 } from '../../runner/index.ts';
@@ -42,7 +43,6 @@ import {
   withChoice,
   withPlaces,
 } from '../../runner/index-node.ts';
-import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted, type JobContext, shellLine } from '../../support/index-node.ts';
 import { lookBeyond } from './beyond.ts';
 import { catalogueFor } from './load.ts';
@@ -124,7 +124,7 @@ export async function compare(
     );
     return {
       reports: [withGaps(report, builtGaps(selected.binding, catalogue, cwd))],
-      cut: report.result.message === INTERRUPTED,
+      cut: report.result.cause === 'interrupted',
     };
   }
   if (walked !== undefined && asked.mode === 'exhaustive' && asked.maxStates !== undefined)
@@ -136,7 +136,7 @@ export async function compare(
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.
   const spec = shownPath(catalogue, selected.binding.spec, cwd);
   const soFar = (p: LockstepProgress | undefined) => (): ModelReport =>
-    reportOf(selected, spec, model, stoppedResult(INTERRUPTED, p));
+    reportOf(selected, spec, model, stoppedResult(INTERRUPTION, p));
   watcher.progress(undefined, soFar(undefined));
 
   const { binding, name } = selected;
@@ -189,7 +189,7 @@ export async function compare(
     origin: originOf(catalogue, selected, cwd),
   };
   const reports = [withGaps(report, builtGaps(binding, catalogue, cwd))];
-  return { reports, trace, paths: found.paths, cut: result.message === INTERRUPTED };
+  return { reports, trace, paths: found.paths, cut: result.cause === 'interrupted' };
 }
 
 /** Loads a model, and reports the likely mistakes in it. @throws TlaError */

@@ -6,7 +6,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { type LockstepProgress, pathsFile } from '../../runner/index.ts';
+import { INTERRUPTION, type LockstepProgress, pathsFile, stopped } from '../../runner/index.ts';
 import {
   type Catalogue,
   expectedStates,
@@ -16,7 +16,7 @@ import {
   type Selected,
   selectWithWide,
 } from '../../runner/index-node.ts';
-import { counted, INTERRUPTED } from '../../support/index.ts';
+import { counted } from '../../support/index.ts';
 import {
   buildInputs,
   type CacheEntry,
@@ -337,10 +337,10 @@ export async function replayAll(
 function merged({ name }: Job, parts: Outcomes): readonly ModelReport[] {
   const reports = byModel(parts.flatMap((part) => part?.reports ?? []));
   if (parts.every((part) => part?.cut === false)) return reports;
-  if (reports.length === 0) return [emptyReport(name, INTERRUPTED)];
+  if (reports.length === 0) return [emptyReport(name, INTERRUPTION)];
   return reports.map((report) =>
     report.result.verdict === 'divergent'
       ? report
-      : { ...report, result: { ...report.result, verdict: 'incomplete', message: INTERRUPTED } },
+      : { ...report, result: stopped(report.result, INTERRUPTION) },
   );
 }

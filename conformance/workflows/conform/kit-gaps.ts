@@ -6,7 +6,14 @@ import {
   scheduleText,
   stepText,
 } from '../../clusters/index.ts';
-import { type Acceptance, type AnyBinding, type Gap, gap, gapsOf } from '../../runner/index.ts';
+import {
+  type Acceptance,
+  type AnyBinding,
+  type Gap,
+  gap,
+  gapsIn,
+  withAcceptance,
+} from '../../runner/index.ts';
 import { acceptanceOf } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
 
@@ -33,7 +40,7 @@ export function kitGaps(
     ...missingApplied(search, place),
     ...(isGenerated ? [...missingParts(search, place), ...undecidedTiming(search, place)] : []),
     ...(isDeterministic ? [] : [gap('unrepeatable', protocol, unrepeatable, place)]),
-    ...gapsOf(unawaited, place),
+    ...gapsIn(withAcceptance(unawaited, () => place)),
   ];
 }
 

@@ -3,23 +3,33 @@
  * between threads.
  */
 
-import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
+import type { AuditMode, Counted } from '../../checker/index.ts';
 import type { Kit, RaftFinding } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
 import {
   type Acceptance,
+  type Caveat,
   type Changes,
   type DivergenceDocument,
   type Gap,
   type Guard,
+  ifAny,
   isClosed,
+  isGap,
   type LockstepResult,
+  type MergeRules,
+  merge,
+  ofWorst,
+  type PlainResult,
+  RESULT_RULES,
   type Relation,
   type SpaceTime,
   type TraceResult,
+  union,
+  withCaveats,
 } from '../../runner/index.ts';
 import type { ModelChoice, ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
-import { counted, getOrCompute, groupBy, sumOf } from '../../support/index.ts';
+import { counted, getOrCompute, groupBy } from '../../support/index.ts';
 import { sameBug, traceFaultOf } from './same-bug.ts';
 
 interface Audited {
@@ -144,7 +154,7 @@ export interface ModelReport {
   /** The title of the binding. Coverage is judged over all models of a binding. */
   readonly binding: string;
   readonly relation: Relation;
-  readonly result: Omit<LockstepResult, 'divergence'>;
+  readonly result: PlainResult;
   /**
    * Set if this model was checked along its default walks, in a run that searches the other models
    * exhaustively.
@@ -187,19 +197,17 @@ export interface Origin {
 }
 
 export function withGaps(report: ModelReport, more: readonly Gap[]): ModelReport {
-  const { result } = report;
-  if (more.length === 0) return report;
-  return { ...report, result: { ...result, gaps: [...(result.gaps ?? []), ...more] } };
+  return { ...report, result: withCaveats(report.result, more) };
 }
 
 /** One model may test the part of a property that another one leaves untested. */
 export function withoutClosedGaps(models: readonly ModelReport[]): readonly ModelReport[] {
   const tested = new Set(models.flatMap(({ result }) => result.properties?.testedParts ?? []));
-  const isOpen = (gap: Gap): boolean => !isClosed(gap, tested);
-  return models.map((model) => {
-    const { gaps } = model.result;
-    return gaps ? { ...model, result: { ...model.result, gaps: gaps.filter(isOpen) } } : model;
-  });
+  const isOpen = (caveat: Caveat): boolean => !isGap(caveat) || !isClosed(caveat, tested);
+  return models.map((model) => ({
+    ...model,
+    result: { ...model.result, caveats: model.result.caveats.filter(isOpen) },
+  }));
 }
 
 export interface Untaken {
@@ -216,7 +224,6 @@ export interface KitReport {
   readonly findings: readonly RaftFinding[];
   /** Set if the nodes do not show their logs. */
   readonly hasHiddenLogs?: boolean | undefined;
-  readonly limits: readonly string[];
   /** Set if the nodes got no commands. */
   readonly electsOnly?: boolean | undefined;
   /** Set by `lockstep lab`. */
@@ -371,9 +378,33 @@ export function untakenNames(models: readonly ActionCounts[]): readonly string[]
   return [...names].filter((name) => counted.every((m) => !m.result.actions.get(name)));
 }
 
+/** The explanation is that of the worst report. The parts of one model agree on its description. */
+const REPORT_RULES: MergeRules<ModelReport> = {
+  name: ofWorst,
+  spec: ofWorst,
+  binding: ofWorst,
+  bounds: ofWorst,
+  walked: ofWorst,
+  divergence: ofWorst,
+  details: ofWorst,
+  brief: ofWorst,
+  way: ofWorst,
+  kit: ofWorst,
+  result: (all, worst) => merge(RESULT_RULES, all, worst),
+  relation: (all) => (all.includes('refines') ? 'refines' : 'identical'),
+  origin: (all) => ({ ...all[0], covers: union(all.map(({ covers }) => covers)) }),
+  traces: (all) => all.flat(),
+  unapplied: union,
+  tracesOnly: ifAny,
+  looksBeyond: ifAny,
+  cached: ifAny,
+};
+
 /** Merges the reports for each model. Models keep the order in which they first appear. */
 export function byModel(reports: readonly ModelReport[]): readonly ModelReport[] {
-  return [...groupBy(reports, ({ name }) => name).values()].map(mergeReports);
+  return [...groupBy(reports, ({ name }) => name).values()].map((own) =>
+    merge(REPORT_RULES, own, worstOf(own)),
+  );
 }
 
 /**
@@ -388,68 +419,6 @@ export function worstOf(reports: readonly ModelReport[]): ModelReport | undefine
     reports.find((r) => r.result.violation !== undefined) ??
     reports.find((r) => r.result.verdict === 'incomplete')
   );
-}
-
-function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelReport {
-  const [first] = reports;
-  if (reports.length === 1) return first;
-  const worst = worstOf(reports) ?? first;
-  const results = reports.map((r) => r.result);
-  const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
-  const actions = new Map<string, number>();
-  for (const result of results)
-    for (const [name, n] of result.actions) actions.set(name, (actions.get(name) ?? 0) + n);
-  const { properties, violation } = worst.result;
-  const { live } = first.result;
-  const audits = results.flatMap(({ audit }) => audit ?? []);
-  const unproved = results.find((r) => r.unproved !== undefined)?.unproved;
-  const choices = results.flatMap((r) => r.choices ?? []);
-  const limits = [...new Set(results.flatMap((r) => r.live?.limits ?? []))];
-  // Without a specification, traces may differ in their variables.
-  const notCompared = [...new Set(results.flatMap((r) => r.live?.notCompared ?? []))];
-  const never = (live?.neverTaken ?? []).filter((name) =>
-    results.every((r) => r.live?.neverTaken.includes(name)),
-  );
-  const untakenSteps = first.result.untakenSteps?.filter((name) =>
-    results.every((r) => r.untakenSteps?.includes(name)),
-  );
-  const gaps = results.flatMap((r) => r.gaps ?? []);
-  const result: ModelReport['result'] = {
-    verdict: worst.result.verdict,
-    message: worst.result.message,
-    complete: false,
-    states: sumOf(results, (r) => r.states),
-    transitions: sumOf(results, (r) => r.transitions),
-    depth: results.reduce((most, r) => Math.max(most, r.depth), 0),
-    seconds: sumOf(results, (r) => r.seconds),
-    actions,
-    ...(first.result.oneWay === undefined ? {} : { oneWay: true }),
-    ...(live && { live: { ...live, limits, notCompared, neverTaken: never } }),
-    ...(untakenSteps && { untakenSteps }),
-    ...(first.result.inferred && { inferred: first.result.inferred }),
-    ...(properties && { properties }),
-    ...(audits.length === 0 ? {} : { audit: mergeAudits(audits) }),
-    ...(violation && { violation }),
-    ...(unproved === undefined ? {} : { unproved }),
-    ...(choices.length === 0 ? {} : { choices }),
-    ...(results.some((r) => r.hasSampledChoices) && { hasSampledChoices: true }),
-    ...(gaps.length === 0 ? {} : { gaps }),
-    ...(coverage.length === 0 ? {} : { coverage: mergeCoverage(coverage) }),
-  };
-  const kits = reports.flatMap((r) => r.kit ?? []);
-  const kit = worst.kit && mergeKits(worst.kit, kits);
-  return {
-    ...worst,
-    ...(kit && { kit }),
-    cached: reports.find((r) => r.cached)?.cached,
-    result,
-    traces: reports.flatMap((r) => r.traces),
-  };
-}
-
-/** A limit may occur in only one shard. */
-function mergeKits(worst: KitReport, kits: readonly KitReport[]): KitReport {
-  return { ...worst, limits: [...new Set(kits.flatMap((kit) => kit.limits))] };
 }
 
 /** The planned models that have no report. Two models may have the same name. */

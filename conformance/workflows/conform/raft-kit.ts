@@ -15,7 +15,11 @@ import {
 import {
   type Coroutine,
   finished,
+  INTERRUPTION,
+  type Limit,
   type LockstepProgress,
+  limits,
+  type Stop,
   stoppedResult,
 } from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
@@ -37,11 +41,11 @@ export async function runKit(
 ): Promise<ModelReport> {
   const seconds = stopwatch();
   const base = {
-    ...emptyReport(name, INTERRUPTED),
+    ...emptyReport(name, INTERRUPTION),
     binding: binding.protocol,
     spec: binding.spec,
     bounds: boundsOf(kit, new Set(), false),
-    kit: { level: kit.level, seed: task.seed, findings: [], limits: [] },
+    kit: { level: kit.level, seed: task.seed, findings: [] },
   };
   const progress = (): LockstepProgress => ({
     states: search.tally.changes,
@@ -86,7 +90,8 @@ export async function runKit(
   const findings = reports.flatMap(({ finding, run }) =>
     isUndecided(finding.rule, run) ? [] : finding,
   );
-  const earlyEnd = stopped ?? (findings.length < reports.length ? slowStepText(kit) : undefined);
+  const earlyEnd =
+    stopped?.message ?? (findings.length < reports.length ? slowStepText(kit) : undefined);
   const texts = reports.map(({ finding, run }) => {
     const twin = findings.find(({ schedule }) => schedule === finding.schedule) ?? finding;
     return twin === finding || !findings.includes(finding)
@@ -111,7 +116,6 @@ export async function runKit(
       findings,
       electsOnly: kit.electsOnly || undefined,
       hasHiddenLogs: search.harness.features.has('hiddenLog') || undefined,
-      limits: limitsOf(search),
     },
     details: [
       ...texts,
@@ -119,12 +123,16 @@ export async function runKit(
       ...notes.map(({ text }) => `Not checked: ${text}.`),
     ].join('\n\n'),
     result: {
-      ...stoppedResult('', progress()),
+      ...stoppedResult({ message: '' }, progress()),
       verdict: message === undefined ? 'identical' : 'incomplete',
       message,
+      cause: first === undefined ? stopped?.cause : undefined,
       actions: new Map([...search.tally.counts].sort()),
-      unproved: 'only some schedules were tried',
-      gaps,
+      caveats: [
+        ...gaps,
+        ...limits('unproved', 'only some schedules were tried'),
+        ...weaknessesOf(search),
+      ],
       ...(first && {
         violation: { kind: 'property', name: first.rule, source: first.source, path: [] },
       }),
@@ -133,13 +141,13 @@ export async function runKit(
 }
 
 /** The message for a process that is killed before it can write its report. */
-function cutShort({ found }: RaftSearch): string {
+function cutShort({ found }: RaftSearch): Stop {
   const violations = [...found].map(
     ([rule, one]) => `${rule} with the schedule "${findingOf(rule, one, undefined).schedule}"`,
   );
   return found.size === 0
-    ? INTERRUPTED
-    : `${INTERRUPTED} after the code had violated ${violations.join(', and ')}`;
+    ? INTERRUPTION
+    : { message: `${INTERRUPTED} after the code had violated ${violations.join(', and ')}` };
 }
 
 function slowStepText({ commandLine }: Kit): string {
@@ -196,26 +204,23 @@ function lackOf(
   return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
 }
 
-function limitsOf({
+function weaknessesOf({
   harness: { features, kit },
   tally: { counts },
-}: RaftSearch): readonly string[] {
+}: RaftSearch): readonly Limit[] {
   const unchecked = counts.get('schedules with unchecked reads');
   const remedy = kit.commandLine === undefined ? '' : ' (--reader adds them)';
   const undecided = counts.get('schedules with undecided timing');
-  return [
-    ...(features.has('hiddenLog') && !kit.electsOnly
-      ? [`the logs are hidden, so the rules about logs were not checked${remedy}`]
-      : []),
-    ...(undecided === undefined
-      ? []
-      : [
-          `in ${counted(undecided, 'schedule')}, the nodes took too many steps to judge their timing`,
-        ]),
-    ...(unchecked === undefined
-      ? []
-      : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
-  ];
+  return limits(
+    'weakness',
+    features.has('hiddenLog') &&
+      !kit.electsOnly &&
+      `the logs are hidden, so the rules about logs were not checked${remedy}`,
+    undecided !== undefined &&
+      `in ${counted(undecided, 'schedule')}, the nodes took too many steps to judge their timing`,
+    unchecked !== undefined &&
+      `in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`,
+  );
 }
 
 function boundsOf(

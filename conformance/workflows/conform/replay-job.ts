@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { readTraceFile } from '../../engines/index-node.ts';
-import type { LockstepProgress } from '../../runner/index.ts';
+import { INTERRUPTION, type LockstepProgress } from '../../runner/index.ts';
 import {
   type Catalogue,
   limitOf,
@@ -13,7 +13,6 @@ import {
   Session,
   withChoice,
 } from '../../runner/index-node.ts';
-import { INTERRUPTED } from '../../support/index.ts';
 import { traceReport } from './explain-trace.ts';
 import { catalogueFor } from './load.ts';
 import { byModel, EXPLAINED, type Job, type ModelReport, type Replaying } from './model-report.ts';
@@ -60,7 +59,7 @@ export async function replayFiles(
   const replayAll = async (): Promise<undefined> => {
     for (const file of task.files) {
       for (const trace of readTraceFile(cwd, file)) {
-        watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTED));
+        watcher.progress(NO_PROGRESS, () => emptyReport(job.name, INTERRUPTION));
         for (const replayed of await session.replay(
           trace,
           ownerOfTrace(task.generated, resolve(cwd, file)),
@@ -89,7 +88,7 @@ export async function replayFiles(
       ? report
       : { ...report, result: { ...report.result, coverage: found } };
   });
-  const cut = stop === INTERRUPTED;
+  const cut = stop?.cause === 'interrupted';
   return {
     reports: stop === undefined || cut ? counted : [...counted, emptyReport(job.name, stop)],
     cut,

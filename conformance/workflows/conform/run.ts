@@ -28,11 +28,13 @@ import {
   LAST_STEPS,
   type LockstepProgress,
   type LockstepResult,
+  limitTexts,
   NOTHING,
   type PathStep,
   pathDiagram,
   type ReportStyle,
   reportModel,
+  type Stop,
   stoppedResult,
   titleOf,
   uncheckedProperties,
@@ -67,7 +69,7 @@ export interface Watcher {
 }
 
 /** The report of a job that ended before it had loaded its model. */
-export function emptyReport(name: string, why: string): ModelReport {
+export function emptyReport(name: string, why: Stop = { message: '' }): ModelReport {
   const nothing = {
     spec: '',
     relation: 'identical',
@@ -97,7 +99,7 @@ export function reportOf(
         : 'refines';
   const result = { properties: uncheckedProperties(model), ...found };
   const bounds = boundsSentence(model, wide !== undefined);
-  return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds };
+  return { ...emptyReport(name), spec, binding: titleOf(binding), relation, result, bounds };
 }
 
 export function boundsSentence(model: Model, isWide: boolean): string {
@@ -136,7 +138,7 @@ type Explanation = Pick<ModelReport, 'details' | 'brief' | 'divergence' | 'way'>
  */
 export function explain(
   context: Context,
-  { divergence, live, violation, notes = [], message = '' }: LockstepResult,
+  { divergence, live, violation, caveats, message = '' }: LockstepResult,
   codeGuard?: string,
 ): Explanation {
   const { task } = context;
@@ -170,10 +172,9 @@ export function explain(
     notes: [
       ...[
         problem,
-        live?.pending,
+        ...limitTexts(caveats, 'pending'),
         ...(live?.notes ?? []),
         ...(divergence.notes ?? []),
-        ...notes,
       ].flatMap((note) => (note ? `note: ${note}` : [])),
       ...seeText(explorer),
     ],

@@ -2,6 +2,7 @@
 
 import { usageError } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
+import { stopped } from '../../runner/index.ts';
 import { OUT_OF_MEMORY } from '../../runner/index-node.ts';
 import {
   CONFORM_LIMITS,
@@ -90,7 +91,7 @@ async function runInThreads(
   await runInPool(order, pool, async (worker: PoolWorker<Job, JobMessage, Outcome>, i) => {
     const job = jobs[i];
     if (job === undefined || worker.isStopped || i > firstFailed) return;
-    let soFar = emptyReport(job.name, OUT_OF_MEMORY);
+    let soFar = emptyReport(job.name);
     listener.started?.(i);
     outcomes[i] = listener.stored?.(i);
     if (outcomes[i] !== undefined) return listener.ended(i, outcomes[i]);
@@ -106,7 +107,7 @@ async function runInThreads(
     else if (ending.k === 'memory') {
       listener.outOfMemory();
       outcomes[i] = {
-        reports: [{ ...soFar, result: { ...soFar.result, message: OUT_OF_MEMORY } }],
+        reports: [{ ...soFar, result: stopped(soFar.result, { message: OUT_OF_MEMORY }) }],
         cut: false,
       };
     } else if (i < firstFailed) {

@@ -54,17 +54,13 @@ export function untakenIn(models: readonly Counted[], isSelection: boolean): rea
  * the specification's, except for the known deviations of a stateful system.
  */
 function untakenSteps(models: readonly Counted[]): readonly string[] {
-  const summaries = models.flatMap(
-    ({ result: { live, wide, untakenSteps: neverTaken } }) =>
-      live ??
-      (neverTaken === undefined || wide !== undefined ? [] : { neverTaken, deviations: {} }),
+  const results = models
+    .map(({ result }) => result)
+    .filter(({ wide, untakenSteps }) => untakenSteps !== undefined && wide === undefined);
+  return (results[0]?.untakenSteps ?? []).filter((name) =>
+    results.every(
+      ({ untakenSteps, live }) =>
+        untakenSteps?.includes(name) && !Object.hasOwn(live?.deviations ?? {}, name),
+    ),
   );
-  return summaries
-    .flatMap(({ neverTaken }) => neverTaken)
-    .filter((name) =>
-      summaries.every(
-        ({ neverTaken, deviations }) =>
-          neverTaken.includes(name) && !Object.hasOwn(deviations, name),
-      ),
-    );
 }

@@ -1,6 +1,6 @@
 /** Says what a passing run has compared: all states, random walks or traces. */
 
-import { auditFact, bound, type Fact, fact } from '../../runner/index.ts';
+import { auditFact, bound, type Fact, fact, limitTexts } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 import {
   type ConformReport,
@@ -69,7 +69,8 @@ function relationOf({ relation, tracesOnly, result }: ModelReport): string | und
   if (relation === 'refines') {
     if (result.inferred !== undefined)
       return 'each event is silent or takes steps of the specification, and the code omits no step without an acceptance';
-    const required = result.oneWay ? '' : ', and no required step is skipped';
+    const required =
+      limitTexts(result.caveats, 'oneWay').length > 0 ? '' : ', and no required step is skipped';
     return `every step of the code is a sequence of steps of the specification${required}`;
   }
   if (result.choices === undefined || !result.complete) return undefined;

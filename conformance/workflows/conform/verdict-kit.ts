@@ -1,6 +1,6 @@
 /** Says what a passing run of the Raft kit has tested. */
 
-import { bound, type Fact, fact } from '../../runner/index.ts';
+import { bound, type Fact, fact, gapsIn, limitTexts } from '../../runner/index.ts';
 import { counted, grouped, sumOf } from '../../support/index.ts';
 import type { KitReport, ModelReport, PartReport } from './model-report.ts';
 import { namedFacts } from './verdict-models.ts';
@@ -22,7 +22,8 @@ export function schedulesOf(models: readonly ModelReport[]): number {
 }
 
 /** The rules that the code breaks without failing the check. */
-export function brokenRules({ result: { gaps = [] } }: ModelReport): readonly string[] {
+export function brokenRules({ result }: ModelReport): readonly string[] {
+  const gaps = gapsIn(result.caveats);
   return [...new Set(gaps.flatMap(({ of, name }) => (of === 'broken' ? name : [])))];
 }
 
@@ -86,7 +87,7 @@ export function kitFacts(model: ModelReport, hasSeveral: boolean): readonly Fact
       kit.level === 'steps' &&
         actions.has('schedules with races') &&
         'the rules for steps were checked only up to the first race of a schedule',
-      ...kit.limits,
+      ...limitTexts(result.caveats, 'weakness'),
     ),
     bound('Not checked', 'all other schedules'),
   ];

@@ -2,12 +2,12 @@
 
 import {
   bound,
+  caveatNotes,
   commandFact,
   type Fact,
   fact,
-  limitNotes,
-  limitsOf,
   type Note,
+  statedCaveats,
 } from '../../runner/index.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { type ConformReport, isWide, type ModelReport } from './model-report.ts';
@@ -24,7 +24,9 @@ export function leftOutFacts({
   return [
     ...liveFacts(models),
     bound('Never taken', actionNames(untaken.flatMap(({ action, gap }) => (gap ? [] : action)))),
-    ...limitNotes(models.map(({ binding, result }) => ({ binding, limits: limitsOf(result) }))),
+    ...caveatNotes(
+      models.map(({ binding, result }) => ({ binding, caveats: statedCaveats(result) })),
+    ),
     ...propertyFacts(models, checkCommand),
   ];
 }

@@ -1,6 +1,6 @@
 /** Names the models of a verdict, with their bounds and sizes. */
 
-import { bound, boundsFact, type Fact, fact, limitsOf } from '../../runner/index.ts';
+import { bound, boundsFact, type Fact, fact, gapsIn, whyUnproved } from '../../runner/index.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 import { type ConformVerdict, isWide, type ModelReport } from './model-report.ts';
 
@@ -9,14 +9,15 @@ export const MAX_LISTED_MODELS = 4;
 
 /** Whether every reachable state was compared, with no difference and no reason for doubt. */
 export function isExhaustivelyChecked(model: ModelReport): boolean {
-  const { verdict, complete } = model.result;
-  const hasDoubt = limitsOf(model.result).some(({ makesPartial }) => makesPartial);
+  const { verdict, complete, caveats } = model.result;
+  const hasDoubt = whyUnproved(caveats) !== undefined;
   return verdict === 'identical' && complete && !hasDoubt && !isWide(model);
 }
 
 /** The model's own verdict, which an open gap makes incomplete. */
-export function modelVerdict({ result: { verdict, gaps = [] } }: ModelReport): ConformVerdict {
-  return verdict === 'identical' && gaps.some((one) => !one.isAccepted) ? 'incomplete' : verdict;
+export function modelVerdict({ result: { verdict, caveats } }: ModelReport): ConformVerdict {
+  const hasOpenGap = gapsIn(caveats).some(({ isAccepted }) => !isAccepted);
+  return verdict === 'identical' && hasOpenGap ? 'incomplete' : verdict;
 }
 
 /**

@@ -6,6 +6,7 @@ import {
   commandFact,
   fact,
   finding,
+  gapsIn,
   judge,
   type Note,
   unfinished,
@@ -65,7 +66,7 @@ export function conformVerdict(report: ConformReport): Verdict {
   return judge(
     [
       ...(failure(report) ?? earlyEnd(report) ?? agreement(report)),
-      ...models.flatMap(({ result }) => result.gaps ?? []),
+      ...models.flatMap(({ result }) => gapsIn(result.caveats)),
       ...replayNotes(report),
       ...models.flatMap(partFacts),
       bound('Not run', notRun.length > 0 && notRunText(notRun)),

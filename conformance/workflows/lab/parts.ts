@@ -7,7 +7,7 @@
  * pass, because commands can hide that a leader sends no heartbeats.
  */
 import type { Ingredient, RaftFinding } from '../../clusters/index.ts';
-import { type Gap, gap } from '../../runner/index.ts';
+import { type Gap, gap, stopped, united } from '../../runner/index.ts';
 import { counted } from '../../support/index.ts';
 import type { ModelReport, PartReport } from '../conform/model-report.ts';
 import { brokenRules, schedulesOf } from '../conform/verdict-kit.ts';
@@ -114,15 +114,15 @@ export function labReport(
         ? (stages.find((one) => one.report.details !== '') ?? stages[0]).report.details
         : shown.map((one) => one.report.details).join('\n\n'),
   };
-  const gaps = [
-    ...missingParts(asked, written),
-    ...stages.flatMap((one) => one.report.result.gaps ?? []),
-  ];
-  const result = { ...report.result, gaps };
+  const caveats = united([
+    missingParts(asked, written),
+    ...stages.map((one) => one.report.result.caveats),
+  ]);
+  const result = { ...report.result, caveats };
   const message = findings.length > 0 ? violationText(findings) : earlyEnd(stages);
   return {
     ...merged,
-    result: message === undefined ? result : { ...result, verdict: 'incomplete', message },
+    result: message === undefined ? result : stopped(result, { message }),
   };
 }
 

@@ -11,9 +11,10 @@ import {
   divergenceDocument,
   type LockstepProgress,
   type LockstepResult,
-  limitsOf,
   pathDiagram,
   reportModel,
+  statedCaveats,
+  whyUnproved,
 } from '../../runner/index.ts';
 import {
   type Budget,
@@ -21,13 +22,20 @@ import {
   type Observers,
   type Selected,
 } from '../../runner/index-node.ts';
-import { INTERRUPTED } from '../../support/index.ts';
 import { Interrupted } from '../../support/index-node.ts';
 import { lookBeyond } from '../conform/beyond.ts';
 import { boundsSentence, type Context } from '../conform/run.ts';
 import { disputeOf } from './acting-state.ts';
 import { type Bound, selectedIn } from './bounds-node.ts';
-import { type ModelJob, type ModelReview, type OnProgress, rootOf, type Violated } from './job.ts';
+import {
+  because,
+  type ModelJob,
+  type ModelReview,
+  type Obstacle,
+  type OnProgress,
+  rootOf,
+  type Violated,
+} from './job.ts';
 import { reviewLink, type Target } from './links-node.ts';
 
 export async function checkVersion(
@@ -66,7 +74,7 @@ export function summaryOf(
   | 'bounds'
   | 'taken'
   | 'counts'
-  | 'limits'
+  | 'caveats'
   | 'testedParts'
   | 'hasPassed'
 > {
@@ -82,7 +90,7 @@ export function summaryOf(
   const bounds = boundsSentence(model, job.method === 'wide');
   const judged = {
     hasPassed,
-    limits: limitsOf(result),
+    caveats: statedCaveats(result),
     testedParts: result.properties?.testedParts,
   };
   return { states, transitions, depth, bounds, taken, counts, ...judged };
@@ -94,12 +102,12 @@ export function searchFindings(
   version: Bound,
   result: LockstepResult,
 ): Partial<ModelReview> {
-  const { divergence, violation, verdict, states, live, properties } = result;
+  const { divergence, violation, verdict, states, caveats, properties } = result;
   const summary = summaryOf(job, version, result);
   if (divergence !== undefined)
     return {
       ...summary,
-      limits: [],
+      caveats: [],
       warnings: notesOf(result),
       ...differenceIn(job, divergence, version),
     };
@@ -113,14 +121,14 @@ export function searchFindings(
     hasPassed,
     leftOut: hasPassed ? undefined : faultOf(result, job.maxStates),
     notChecked: job.isShipped || isLook ? undefined : properties?.notChecked,
-    unproved: live?.unproved ?? result.unproved,
+    unproved: whyUnproved(caveats),
     hasAllOrders: result.sameness?.hasAllForms ?? true,
   };
 }
 
 /** The remarks on a difference, such as the line that accepts states beyond a constraint. */
-function notesOf({ live, divergence, notes = [] }: LockstepResult): readonly string[] {
-  return [...(live?.notes ?? []), ...(divergence?.notes ?? []), ...notes];
+function notesOf({ live, divergence }: LockstepResult): readonly string[] {
+  return [...(live?.notes ?? []), ...(divergence?.notes ?? [])];
 }
 
 export function violatedBy(
@@ -173,8 +181,11 @@ export async function search(
 }
 
 /** The reason why a search is incomplete, unless the review's own limits have ended it. */
-function faultOf({ message, states }: LockstepResult, ceiling: number): string | undefined {
-  return message === INTERRUPTED || states > ceiling ? undefined : message;
+function faultOf(
+  { message, cause, states }: LockstepResult,
+  ceiling: number,
+): Obstacle | undefined {
+  return cause === 'interrupted' || states > ceiling ? undefined : because(message, cause);
 }
 
 /** Reports the state in which the new code and the new specification differ. */

@@ -84,12 +84,12 @@ async function confirmRefutations(
   for (const refuted of given.filter((model) => model.refuted > 0 && !model.hasOldBounds)) {
     const [alone] = await runAlone([refuted.name], 'after');
     if (alone?.complete !== true || alone.refuted > 0) break;
-    const { hasPassed, counts, limits, testedParts, reached } = alone;
+    const { hasPassed, counts, caveats, testedParts, reached } = alone;
     const passed = {
       ...withdrawn(refuted, SHARED_STATE),
       hasPassed,
       counts,
-      limits,
+      caveats,
       testedParts,
       reached,
     };
@@ -144,10 +144,10 @@ function confirmed(model: ModelReview, alone: ModelReview, version: Version): Mo
   if (!alone.complete && alone.refuted === 0)
     return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
   if (alone.hashes.after === model.hashes[version] && alone.refuted === 0) return model;
-  return { ...model, complete: false, leftOut: SHARED_STATE };
+  return { ...model, complete: false, leftOut: { message: SHARED_STATE } };
 }
 
 /** Replaces a result that says nothing about the version under review. */
 function withdrawn({ name, binding, method, seconds }: ModelReview, why: string): ModelReview {
-  return { ...emptyReview(name, binding, method), seconds, unread: why };
+  return { ...emptyReview(name, binding, method), seconds, unread: { message: why } };
 }

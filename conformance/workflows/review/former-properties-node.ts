@@ -46,7 +46,7 @@ export async function checkFormerProperties(
         const limit = Math.min(job.maxStates, stateLimit(states));
         return outcomeOf(withFormer(now, old, names), walks, limit, goOn);
       } catch (error) {
-        return { unchecked: error instanceof TimeUp ? TIME_IS_UP : messageOf(error) };
+        return { unchecked: error instanceof TimeUp ? TIME_IS_UP.message : messageOf(error) };
       }
     };
 

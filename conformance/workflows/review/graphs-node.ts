@@ -7,13 +7,15 @@
  */
 
 import type { StateLink, StepDifference } from '../../explorer/index.ts';
-import { isChild, isLive, KEY_IS_WRONG } from '../../runner/index-node.ts';
+import { hasLimit } from '../../runner/index.ts';
+import { isChild, isLive } from '../../runner/index-node.ts';
 import { type Bound, blameOldVersion, identityIn, modelIn, withCode } from './bounds-node.ts';
 import { search } from './check-node.ts';
 import { type Comparing, comparing, endIn, shownChanges } from './examples-node.ts';
 import { type ExploreOptions, explore, type Graph, orderMatters, type Way } from './graph.ts';
 import { hashOf } from './graph-hash.ts';
 import {
+  because,
   type ModelChange,
   type ModelJob,
   type ModelReview,
@@ -88,8 +90,8 @@ export class GraphComparison {
       refuted: own?.refuted.size ?? 0,
       leftOut:
         checked.leftOut ??
-        graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
-        (isChildChanged ? ONLY_NEW : await this.outgrownKey(checked)),
+        because(graphs.find((graph) => graph.stopped !== undefined)?.stopped) ??
+        (isChildChanged ? ONLY_NEW : because(await this.outgrownKey(checked))),
       unproved: checked.unproved ?? (orderMatters(...graphs) ? ORDER_MATTERS : this.doubt),
       hasAllOrders:
         checked.hasAllOrders !== false && graphs.every(({ sameness }) => sameness.hasAllForms),
@@ -103,16 +105,16 @@ export class GraphComparison {
   }
 
   /** The graphs cannot show a change that depends on new state outside the key. */
-  private async outgrownKey({ unproved }: ModelReview): Promise<string | undefined> {
+  private async outgrownKey({ caveats = [] }: ModelReview): Promise<string | undefined> {
     const { job, limit, onProgress: goOn } = this;
     const { old: before } = this.versions;
     const hasOldModel = job.compares.code && modelIn([before.binding], job) !== undefined;
-    if (!unproved?.includes(KEY_IS_WRONG) || !hasOldModel) return undefined;
+    if (!hasLimit(caveats, 'wrongKey') || !hasOldModel) return undefined;
     // A message with a random id also fails the test of the key, and may be harmless.
     if (isLive(before.binding) && before.binding.live.network !== undefined) return undefined;
 
     const old = await search(job, before, 2 * limit, { goOn }).catch(blameOldVersion);
-    return old.live?.unproved?.includes(KEY_IS_WRONG)
+    return hasLimit(old.caveats, 'wrongKey')
       ? undefined
       : 'the code now depends on state that the key leaves out, so add that state to the key';
   }

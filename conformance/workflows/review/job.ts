@@ -3,7 +3,13 @@
  * threads.
  */
 import type { StateLink } from '../../explorer/index.ts';
-import type { DivergenceDocument, Limit, LockstepResult, SpaceTime } from '../../runner/index.ts';
+import type {
+  Caveat,
+  DivergenceDocument,
+  LockstepResult,
+  SpaceTime,
+  Stop,
+} from '../../runner/index.ts';
 import type { Change } from './changes.ts';
 import type { LostProperty } from './checks-node.ts';
 import type { Watched } from './inputs-node.ts';
@@ -101,7 +107,18 @@ export type OnProgress = (states: number) => boolean;
  */
 export type JobMessage = number | { readonly differsIn: string | undefined };
 
-export const TIME_IS_UP = 'the time limit was reached';
+/** The reason why a model was not compared, or only in part. */
+export interface Obstacle {
+  readonly message: string;
+  /** Set if the review treats this reason specially, because no code may read the message. */
+  readonly cause?: Stop['cause'] | 'onlyNew' | 'time';
+}
+
+export function because(message: string | undefined, cause?: Stop['cause']): Obstacle | undefined {
+  return message === undefined ? undefined : { message, cause };
+}
+
+export const TIME_IS_UP: Obstacle = { message: 'the time limit was reached', cause: 'time' };
 
 /** Thrown to end a check when the time is up. */
 export class TimeUp extends Error {}
@@ -116,8 +133,11 @@ export function rootOf({ checkedOut, after }: ModelJob): string {
   return checkedOut ?? after.home;
 }
 
-export const ONLY_NEW =
-  'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried';
+export const ONLY_NEW: Obstacle = {
+  message:
+    'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried',
+  cause: 'onlyNew',
+};
 
 export const NOT_CHECKED_OUT =
   'a child process runs only in the working tree, so check out the version under review';
@@ -195,17 +215,17 @@ export interface ModelReview {
   readonly details?: string | undefined;
   readonly seconds: number;
   /** The reason why the model was not compared. */
-  readonly unread?: string | undefined;
+  readonly unread?: Obstacle | undefined;
   /** The reason why the code that ran may not be the version under review. */
   readonly stale?: string | undefined;
   /** The reason why a change of the code could not be looked for, or not in all states. */
-  readonly leftOut?: string | undefined;
+  readonly leftOut?: Obstacle | undefined;
   /** The reason why the code may have states that the comparison did not tell apart. */
   readonly unproved?: string | undefined;
   /** How often the check of the new version has taken each action. */
   readonly counts?: Pick<LockstepResult, 'actions' | 'wide' | 'live' | 'untakenSteps'> | undefined;
-  /** The limits of the comparison of the new code with the new specification, if that has run. */
-  readonly limits?: readonly Limit[] | undefined;
+  /** The caveats of the comparison of the new code with the new specification, if that has run. */
+  readonly caveats?: readonly Caveat[] | undefined;
   /** The ids of the parts of properties that the same comparison has tested. */
   readonly testedParts?: readonly string[] | undefined;
   /** False if only a sample of the orders of sets, maps and object keys was explored. */

@@ -6,6 +6,7 @@ import { bindingOf } from './bounds-node.ts';
 import { checkFormerProperties } from './former-properties-node.ts';
 import { inputDoubts } from './inputs-node.ts';
 import {
+  because,
   emptyReview,
   type JobMessage,
   type ModelJob,
@@ -61,7 +62,7 @@ async function reviewed(
     ? { ...checked, awaitsComparison: false }
     : { ...emptyReview(nameOf(job), job.binding, method), isNew: job.isNew };
   if (!onProgress(0)) {
-    const former = job.former.map((one) => ({ ...one, unchecked: TIME_IS_UP }));
+    const former = job.former.map((one) => ({ ...one, unchecked: TIME_IS_UP.message }));
     return checked ? { ...known, former } : { ...known, unread: TIME_IS_UP };
   }
 
@@ -93,6 +94,7 @@ async function withDoubts(job: ModelJob, review: ModelReview): Promise<ModelRevi
   const doubt = job.doubt ?? (job.isNew ? undefined : shared) ?? job.checked?.doubt;
   if (found.awaitsComparison) return { ...found, doubt };
   // The time limit must not hide a doubt, which is a gap.
-  const leftOut = (found.leftOut === TIME_IS_UP ? doubt : undefined) ?? found.leftOut ?? doubt;
+  const isTimeUp = found.leftOut?.cause === 'time';
+  const leftOut = (isTimeUp ? undefined : found.leftOut) ?? because(doubt) ?? found.leftOut;
   return { ...found, leftOut, complete: found.complete && leftOut === undefined };
 }

@@ -90,8 +90,6 @@ class Schedule {
  */
 const SILENCE_MS = 60_000;
 
-const NOT_NEEDED = 'the change is already refuted';
-
 type Job = ModelJob | typeof WARM_UP;
 type Worker = PoolWorker<Job, JobMessage, ModelReview>;
 
@@ -157,6 +155,7 @@ async function runJob(
   const name = nameOf(job);
   let reached = 0;
   schedule.heard = Date.now();
+  let isNeeded = true;
   const ending = await worker.run(job, {
     onMessage(message) {
       schedule.start(job);
@@ -167,14 +166,15 @@ async function runJob(
       } else if (schedule.refute(job)) watcher.onDifference(name, message.differsIn);
     },
     limit() {
-      if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
+      isNeeded &&= schedule.isWanted(job, reached);
+      if (!isNeeded) return 'the change is already refuted';
       const deadline = schedule.deadline(planned) ?? schedule.heard + planned.milliseconds;
       const isSilent = Date.now() > Math.max(schedule.heard, deadline) + SILENCE_MS;
       return isSilent ? 'the thread stopped responding' : undefined;
     },
   });
 
-  if (ending.k === 'limit' && ending.message === NOT_NEEDED) return undefined;
+  if (ending.k === 'limit' && !isNeeded) return undefined;
   if (ending.k === 'crash' || ending.k === 'limit')
     throw usageError(
       `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
-import { type AcceptedNames, NO_STEP, titleOf } from '../../runner/index.ts';
+import { type AcceptedNames, titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
 import type { Untaken } from '../conform/model-report.ts';
@@ -236,7 +236,9 @@ function removedFromBindings(models: readonly ModelReview[]): readonly CheckChan
 function withoutIdleLooks({ models, dropped }: Compared): Compared {
   const protocolOf = ({ binding }: ModelReview): string | undefined => binding.split('/')[0];
   const active = new Set(models.filter(({ transitions }) => transitions > 0).map(protocolOf));
-  const idle = models.filter((one) => one.leftOut === NO_STEP && active.has(protocolOf(one)));
+  const idle = models.filter(
+    (one) => one.leftOut?.cause === 'noStep' && active.has(protocolOf(one)),
+  );
   return {
     models: models.filter((one) => !idle.includes(one)),
     dropped: [...dropped, ...idle.map(({ name }) => name)],
@@ -294,6 +296,6 @@ function uncompared(
   return leftOut.map((title) => ({
     ...emptyReview(title, title),
     cannotRun: true,
-    unread: kits.includes(title) ? KIT_NOT_RUN : unread,
+    unread: { message: kits.includes(title) ? KIT_NOT_RUN : unread },
   }));
 }

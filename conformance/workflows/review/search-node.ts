@@ -36,7 +36,13 @@ import { callsAgree } from './calls.ts';
 import { search, searchFindings } from './check-node.ts';
 import { explainCounterexample } from './counterexample-node.ts';
 import { GraphComparison, stateLimit } from './graphs-node.ts';
-import { type ModelJob, type ModelReview, NOT_CHECKED_OUT, type OnProgress } from './job.ts';
+import {
+  because,
+  type ModelJob,
+  type ModelReview,
+  NOT_CHECKED_OUT,
+  type OnProgress,
+} from './job.ts';
 import { reviewLink } from './links-node.ts';
 import { violationIn } from './violation.ts';
 
@@ -49,7 +55,7 @@ export async function searchModel(
   const { checked, look } = job;
   if (checked !== undefined) return compareVersions(job, checked, bindings, onProgress);
   if (isChild(bindings.after) && job.checkedOut === undefined)
-    return { unread: NOT_CHECKED_OUT, awaitsComparison: look === undefined };
+    return { unread: { message: NOT_CHECKED_OUT }, awaitsComparison: look === undefined };
 
   try {
     const withProperties = look === undefined && !hasOtherProperties(job);
@@ -100,7 +106,7 @@ async function compareVersions(
     withoutOldVersion,
   );
   const { changes = [], complete = false, unread, leftOut } = both;
-  const hasRun = checked.limits !== undefined;
+  const hasRun = checked.caveats !== undefined;
   const isRefuted = hasRun ? both.refuted : changes.some(({ refuted }) => refuted > 0);
   const hasProperties = !hasOtherProperties(job) || (both.hasPassed && !both.hasOldBounds);
   if (isRefuted || both.violated || checked.unread !== undefined) return both;
@@ -109,13 +115,13 @@ async function compareVersions(
   // Whatever fails `conform` must fail the review too.
   const whole = await checkNewVersion(job, bindings, true, onProgress);
   if (whole.refuted || whole.violated) return { changes, ...whole };
-  const { hasPassed = false, bounds, counts, limits, testedParts, notChecked } = whole;
+  const { hasPassed = false, bounds, counts, caveats, testedParts, notChecked } = whole;
   return {
     ...both,
     bounds,
     hasPassed,
     counts,
-    limits,
+    caveats,
     testedParts,
     notChecked,
     complete: complete && hasPassed,
@@ -126,7 +132,7 @@ async function compareVersions(
 
 function withoutOldVersion(error: unknown): Partial<ModelReview> {
   if (!(error instanceof OldVersionError)) throw error;
-  return { unread: `the earlier version does not run: ${error.message}` };
+  return { unread: { message: `the earlier version does not run: ${error.message}` } };
 }
 
 async function searchBothVersions(
@@ -165,7 +171,7 @@ async function searchBothVersions(
     hasOldBounds,
     hasPassed: checked.hasPassed && !isOpen,
     complete: found.complete && checked.hasPassed,
-    leftOut: checked.leftOut ?? found.leftOut ?? unchecked,
+    leftOut: checked.leftOut ?? found.leftOut ?? because(unchecked),
     ...(isRandom && { unproved: CHANCE_OR_CLOCK }),
   };
 }

@@ -36,6 +36,7 @@ import { generatedIn } from './checks-node.ts';
 import { comparing } from './examples-node.ts';
 import type { Identity } from './graph.ts';
 import {
+  because,
   type Look,
   type ModelJob,
   type ModelReview,
@@ -62,7 +63,8 @@ export async function testModel(
   { before, after }: Bindings,
   listener: Listener,
 ): Promise<Partial<ModelReview>> {
-  if (isChild(after) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
+  if (isChild(after) && job.checkedOut === undefined)
+    return { unread: { message: NOT_CHECKED_OUT } };
   const test = new ModelTest(job, selectedIn(after, job), listener);
   let found: Partial<ModelReview> = {};
   try {
@@ -84,7 +86,10 @@ export async function testModel(
   } catch (error) {
     if (error instanceof TimeUp) return { states: test.states, ...found, leftOut: TIME_IS_UP };
     if (error instanceof OldVersionError)
-      return { ...found, leftOut: `the earlier version does not run: ${error.message}` };
+      return {
+        ...found,
+        leftOut: { message: `the earlier version does not run: ${error.message}` },
+      };
     throw error;
   }
 }
@@ -111,7 +116,7 @@ function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Part
   if (violation === undefined)
     return {
       ...summary,
-      leftOut: message,
+      leftOut: because(message, result.cause),
       notChecked: properties?.notChecked,
     };
   return { ...counts, violated: violatedBy(version, violation) };
@@ -277,7 +282,7 @@ class ModelTest {
     const alike = now === own.version ? own : await this.run(now, false);
     const trails = alike.trails(identityIn(now, versions.variables));
     if (trails === undefined)
-      return { leftOut: 'the new version takes no step within the earlier bounds' };
+      return { leftOut: { message: 'the new version takes no step within the earlier bounds' } };
     const earlier = code ? await this.run(old, false).catch(blameOnOld) : undefined;
     const oldTrails = earlier?.trails(identityIn(old, versions.variables));
     if (job.compares.spec) changes.inSpecification(trails);
@@ -293,7 +298,8 @@ class ModelTest {
       partlyCompared: results.partlyCompared,
       removedChecks: removedChecks(old, now),
       hashes: { before: earlier && this.hash(earlier), after: this.hash(own) },
-      leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut,
+      leftOut:
+        leftOut ?? because((message && `in the earlier version, ${message}`) ?? changes.leftOut),
     };
   }
 

@@ -1,7 +1,7 @@
 /** Decides which results of a review are gaps, and which leave it unfinished. */
-import { type Acceptance, type Gap, gap } from '../../runner/index.ts';
+import { type Acceptance, type Gap, gap, whyUnproved } from '../../runner/index.ts';
 import { counted, groupBy } from '../../support/index.ts';
-import { type FormerProperty, type ModelReview, ONLY_NEW, TIME_IS_UP } from './job.ts';
+import type { FormerProperty, ModelReview, Obstacle } from './job.ts';
 import type { Review } from './run-node.ts';
 import type { Unreached } from './unreached-node.ts';
 
@@ -15,19 +15,16 @@ export function isChanged({ models, checks }: Review): boolean {
 }
 
 export function isSearchedFully(model: ModelReview): boolean {
-  const { method, complete, unproved, limits = [] } = model;
+  const { method, complete, unproved, caveats = [] } = model;
   return (
-    method === 'search' &&
-    complete &&
-    unproved === undefined &&
-    !limits.some((one) => one.makesPartial)
+    method === 'search' && complete && unproved === undefined && whyUnproved(caveats) === undefined
   );
 }
 
 /** The reason why the versions could not be compared, unless that is only a limit. */
-export function obstacleOf({ unread, leftOut }: ModelReview): string | undefined {
+export function obstacleOf({ unread, leftOut }: ModelReview): Obstacle | undefined {
   const reason = unread ?? leftOut;
-  return reason === TIME_IS_UP ? undefined : reason;
+  return reason?.cause === 'time' ? undefined : reason;
 }
 
 /**
@@ -53,9 +50,9 @@ export function reviewGaps(review: Review): readonly Gap[] {
     const { binding } = model;
     const obstacle = obstacleOf(model);
     // No review runs an adapter's old version, and both of the results that it could give pass.
-    const isHarmless = obstacle === ONLY_NEW && !review.failsOnChange;
+    const isHarmless = obstacle?.cause === 'onlyNew' && !review.failsOnChange;
     if (obstacle === undefined || isHarmless || isUnfinished(review, model)) return [];
-    const text = `what has changed in ${binding}, because ${obstacle}`;
+    const text = `what has changed in ${binding}, because ${obstacle.message}`;
     return gap('uncompared', binding, text, acceptance);
   });
   const unreached = [...groupBy(unreachedIn(review), ({ file }) => file)].map(

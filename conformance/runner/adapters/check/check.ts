@@ -17,7 +17,13 @@ import { stopwatch } from '../../../support/index.ts';
 import type { Binding } from '../../compare/binding.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
 import { suggestion } from '../../compare/misfit.ts';
-import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
+import {
+  type LiveFigures,
+  type LockstepResult,
+  stopped,
+  withCaveats,
+} from '../../compare/result.ts';
+import { isGapOf, isLimit, limits, limitsIn, united } from '../../notes/caveats.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
@@ -30,7 +36,7 @@ import { bindingNotes } from './binding-notes.ts';
 import { ExhaustiveSearch } from './exhaustive.ts';
 import { counterexamplePaths, coveringPaths } from './export.ts';
 import { hasNewStep } from './new-steps.ts';
-import { reasonsOf, summarized, unlessShort, unusedHandlers, withNotes } from './summary.ts';
+import { summarized, unlessShort, unusedHandlers, withNotes } from './summary.ts';
 import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from './uncalled.ts';
 
 /**
@@ -99,7 +105,7 @@ class Check {
 
     const second = yield* this.runSequences(races, undefined, first.sequences);
     if (second.result.verdict !== 'identical') return { result: second.result, paths: undefined };
-    return { result: joined(first, second), paths: first.paths };
+    return { result: withRaces(first.result, second.result), paths: first.paths };
   }
 
   /**
@@ -279,15 +285,10 @@ function withLeftOut(checked: Checked, { actions, ignoredHelper }: LeftOut): Che
   const untaken = actions.map(
     (name): Unchecked => ({ of: 'untaken', name, text: `${name}, which the code never took` }),
   );
-  const result = {
-    ...checked.result,
-    unchecked: [...(checked.result.unchecked ?? []), ...untaken],
-    complete: false,
-    unproved: [...reasonsOf(checked.live), never].join(', and '),
-  };
+  const result = withCaveats(checked.result, [...untaken, ...limits('unproved', never)]);
   if (ignoredHelper === undefined) return { ...checked, result };
   const message = `${never}, because it does nothing for the name of their helper ${ignoredHelper}. List these actions by their own names`;
-  return { ...checked, result: { ...result, verdict: 'incomplete', message } };
+  return { ...checked, result: stopped(result, { message }) };
 }
 
 function withSequences(
@@ -298,44 +299,31 @@ function withSequences(
   const { live, states } = result;
   if (live === undefined) return result;
   const { coverage, hasMissed, races } = sequences;
-  const notTried = [
-    ...(coverage?.isCut ? [CUT] : []),
-    ...(hasMissed ? [MISSED] : []),
-    ...(live.notTried ?? []),
-  ];
+  const untried = limits('untried', coverage?.isCut && CUT, hasMissed && MISSED);
   const conflicts = coverage && { conflicts: { tried: coverage.tried, all: coverage.all } };
   const hasRaces = sequences.recorded.description.concurrency !== undefined;
-  const summary: LiveSummary = {
+  const figures: LiveFigures = {
     ...live,
     seed,
-    ...(notTried.length === 0 ? {} : { notTried }),
     ...(hasRaces && {
       races: { states, transitions: result.transitions, runs: races, ...conflicts },
     }),
   };
-  const unchecked = [...(result.unchecked ?? []), ...sequences.waits];
-  return { ...result, live: summary, ...(unchecked.length > 0 && { unchecked }) };
+  return { ...result, live: figures, caveats: [...untried, ...result.caveats, ...sequences.waits] };
 }
 
-/** The counts are those of the single calls, and the limits those of both stages. */
-function joined(first: Checked, second: Checked): LockstepResult {
-  const single = first.result.live;
-  const racing = second.result.live;
-  if (single === undefined || racing === undefined) return second.result;
-  const unproved = [...new Set([second.live, first.live].flatMap(reasonsOf))].join(', and ');
-  const live: LiveSummary = {
-    ...racing,
-    ...single,
-    unproved,
-    neverTaken: single.neverTaken.filter((name) => racing.neverTaken.includes(name)),
-    limits: [...new Set([...single.limits, ...racing.limits])],
-    notTried: [...new Set([...(single.notTried ?? []), ...(racing.notTried ?? [])])],
-  };
-  const ofCalls = first.result.unchecked ?? [];
+/** The counts are those of the single calls, because the races take the same steps again. */
+function withRaces(single: LockstepResult, racing: LockstepResult): LockstepResult {
+  if (single.live === undefined || racing.live === undefined) return racing;
   // Work in a race has no single action as its cause, and is mostly that of the single calls again.
-  const hasWork = ofCalls.some(({ of }) => of === 'unawaited');
-  const ofRaces = second.result.unchecked?.filter(({ name }) => !(hasWork && name === RACES)) ?? [];
-  return { ...first.result, complete: false, unproved, live, unchecked: [...ofCalls, ...ofRaces] };
+  const hasWork = single.caveats.some((caveat) => isGapOf('unawaited', caveat));
+  const ofRaces = racing.caveats.filter((one) => isLimit(one) || !(hasWork && one.name === RACES));
+  return {
+    ...single,
+    live: { ...racing.live, ...single.live },
+    untakenSteps: single.untakenSteps?.filter((name) => racing.untakenSteps?.includes(name)) ?? [],
+    caveats: united([limitsIn(ofRaces, 'unproved'), single.caveats, ofRaces]),
+  };
 }
 
 function requireDeviations({ description, steps }: LiveModel): void {

@@ -1,35 +1,40 @@
 /** Says how much the check of a stateful system has shown, and what it has left out. */
-import type { LiveSummary, LockstepResult } from '../../compare/result.ts';
-import type { Unchecked } from '../../notes/notes.ts';
+import {
+  type LiveFigures,
+  type LockstepResult,
+  stopped,
+  withCaveats,
+} from '../../compare/result.ts';
+import { type Caveat, isGapOf, type Limit, limits, limitsIn } from '../../notes/caveats.ts';
 import { keyGap } from '../keys/variables.ts';
 import { edgesFrom } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
 
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
-export const KEY_IS_WRONG =
-  'two states with the same key behaved differently, so the key does not identify the whole state';
+const WRONG_KEY: Limit = {
+  kind: 'unproved',
+  id: 'wrongKey',
+  text: 'two states with the same key behaved differently, so the key does not identify the whole state',
+};
+const RIGHT_KEY = 'the key identifies all state, and there is none outside the system';
 const ONLY_SEQUENCES =
   'the code ran only in test sequences, so a bug that needs a rare history may be missed';
 
 /** The reasons why a check is not exhaustive. */
-export function reasonsOf(live: LiveModel): readonly string[] {
-  const { graph, description, uncompared } = live;
+function reasonsOf(live: LiveModel): readonly Limit[] {
+  const { graph, description, uncompared, variables, isRecorded } = live;
   const { driver } = graph.options;
   const neverOverlaps = description.races === undefined && description.concurrency === undefined;
-  const reasons = [
-    driver.pending && 'the code leaves work behind that no call awaits',
-    uncompared.size > 0 ? 'some fields of the calls were not compared' : undefined,
-    driver.isAsync && neverOverlaps ? 'its async calls never overlapped' : undefined,
-    ...(live.isRecorded ? [ONLY_SEQUENCES, driver.unproved] : reasonsOfSearch(live)),
-  ];
-  return reasons.filter((reason) => reason !== undefined);
-}
-
-function reasonsOfSearch(live: LiveModel): readonly (string | undefined)[] {
-  const { graph, variables } = live;
   return [
-    isSampled(live) ? whySampled(live) : isKeyWrong(live) ? KEY_IS_WRONG : undefined,
-    variables.hasKeys ? graph.options.driver.unproved : NO_KEY,
+    ...limits(
+      'unproved',
+      driver.pending && 'the code leaves work behind that no call awaits',
+      uncompared.size > 0 && 'some fields of the calls were not compared',
+      driver.isAsync && neverOverlaps && 'its async calls never overlapped',
+      isRecorded ? ONLY_SEQUENCES : isSampled(live) && whySampled(live),
+    ),
+    ...(hasMerged(live) ? [WRONG_KEY] : []),
+    ...limits('unproved', isRecorded || variables.hasKeys ? driver.unproved : NO_KEY),
   ];
 }
 
@@ -44,18 +49,31 @@ function whySampled({ variants, endless }: LiveModel): string {
   return `the code's states do not end${cause}, so the search kept ${variants} for each state of the specification`;
 }
 
-function isKeyWrong({ graph, longRuns }: LiveModel): boolean {
-  return graph.options.apart.length > 0 || longRuns?.hasNewStep === true;
+/** Whether a search that should tell all states apart has taken two different ones for one. */
+function hasMerged(live: LiveModel): boolean {
+  const isKeyWrong = live.graph.options.apart.length > 0 || live.longRuns?.hasNewStep === true;
+  return isKeyWrong && !live.isRecorded && !isSampled(live);
 }
 
-/** A search that has merged different states once has probably done so elsewhere too. */
-function gapsOf(live: LiveModel): readonly Unchecked[] {
-  const gaps = live.unchecked();
-  const hasMerged = !live.isRecorded && !isSampled(live) && isKeyWrong(live);
-  // The name of a variable says more.
-  return hasMerged && gaps.every(({ of }) => of !== 'hidden')
-    ? [...gaps, keyGap('two states with the same key behaved differently')]
-    : gaps;
+function caveatsOf(live: LiveModel): readonly Caveat[] {
+  const { graph, description, listsActions } = live;
+  const { driver } = graph.options;
+  const hasOverlap = (description.concurrency ?? description.races) !== undefined;
+  const own = live.caveats();
+  // A search that has merged different states once has probably done so elsewhere too. But the gap
+  // of a variable says more.
+  const needsGap = hasMerged(live) && !own.some((caveat) => isGapOf('hidden', caveat));
+  return [
+    ...own,
+    ...(needsGap ? [keyGap('two states with the same key behaved differently')] : []),
+    ...reasonsOf(live),
+    ...limits('premise', RIGHT_KEY),
+    ...limits('pending', driver.pending),
+    // What single calls have tried does not lift the same limit of races.
+    ...limitsIn(driver.notTried?.(hasOverlap) ?? [], 'untried'),
+    // A list that repeats a guard of the specification hides that the code lacks the guard.
+    ...limits('untried', listsActions && 'calls that `actions` does not list'),
+  ];
 }
 
 /** A search without a difference is no pass if a listed handler was never called. */
@@ -73,22 +91,13 @@ export function unusedHandlers({
 /** Makes a pass incomplete, if there is a reason. */
 export function unlessShort(result: LockstepResult, message: string | undefined): LockstepResult {
   if (message === undefined || result.verdict !== 'identical') return result;
-  return { ...result, verdict: 'incomplete', complete: false, message };
+  return stopped(result, { message });
 }
 
 export function withNotes(result: LockstepResult, notes: readonly string[]): LockstepResult {
   const { live } = result;
   if (live === undefined || notes.length === 0) return result;
   return { ...result, live: { ...live, notes: [...notes, ...(live.notes ?? [])] } };
-}
-
-function notTriedBy({ graph, description, listsActions }: LiveModel): readonly string[] {
-  const hasOverlap = (description.concurrency ?? description.races) !== undefined;
-  return [
-    ...(graph.options.driver.notTried?.(hasOverlap) ?? []),
-    // A list that repeats a guard of the specification hides that the code lacks the guard.
-    ...(listsActions ? ['calls that `actions` does not list'] : []),
-  ];
 }
 
 function notesOn(live: LiveModel, { divergence }: LockstepResult): readonly string[] {
@@ -138,25 +147,16 @@ function countOf(
 /** Adds the summary of the stateful system to the result of its search. */
 export function summarized(live: LiveModel, result: LockstepResult): LockstepResult {
   const { variables, steps, description } = live;
-  const { driver, apart } = live.graph.options;
-  const { pending } = driver;
   const taken = takenBy(live, result);
   const notes = notesOn(live, result);
-  const unproved = reasonsOf(live).join(', and ') || undefined;
-  const notTried = notTriedBy(live);
-  const unchecked = gapsOf(live);
-  const isPathLonger = live.isRecorded || apart.length > 0 || live.variants !== undefined;
+  const isPathLonger =
+    live.isRecorded || live.graph.options.apart.length > 0 || live.variants !== undefined;
 
-  const summary: LiveSummary = {
-    ...variables.summary(),
-    ...(unproved === undefined ? {} : { unproved }),
+  const figures: LiveFigures = {
+    compared: variables.summary().compared,
     ...(isPathLonger ? { isPathLonger } : {}),
     ...(live.longRuns && { longRuns: live.longRuns.size }),
-    ...(pending === undefined ? {} : { pending }),
     ...(notes.length === 0 ? {} : { notes }),
-    ...(notTried.length === 0 ? {} : { notTried }),
-    limits: live.limits(),
-    neverTaken: steps.names.filter((name) => taken.get(name) === 0),
     deviations: Object.fromEntries(
       description.deviations.map((name) => [name, taken.get(name) ?? 0]),
     ),
@@ -164,13 +164,6 @@ export function summarized(live: LiveModel, result: LockstepResult): LockstepRes
   const actions = new Map(
     [...result.actions].map(([name, count]) => [name, countOf(live, name, count, taken.get(name))]),
   );
-  return {
-    ...result,
-    actions,
-    complete: result.complete && unproved === undefined,
-    live: summary,
-    ...(unchecked.length === 0 ? {} : { unchecked }),
-    ...(unproved === undefined ? {} : { unproved }),
-    ...(live.isOneWay ? { oneWay: true } : {}),
-  };
+  const untakenSteps = steps.names.filter((name) => taken.get(name) === 0);
+  return withCaveats({ ...result, actions, untakenSteps, live: figures }, caveatsOf(live));
 }

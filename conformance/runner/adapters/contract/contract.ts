@@ -5,6 +5,7 @@
 import type { Json } from '../../../traces/index.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Action, Fields } from '../../compare/json-fields.ts';
+import type { Limit } from '../../notes/caveats.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 
 export type { Json } from '../../../traces/index.ts';
@@ -197,7 +198,7 @@ export interface Driver {
    * The kinds of behaviour that were left out.
    * @param hasRaces true if this search or another one lets calls overlap
    */
-  notTried?(hasRaces: boolean): readonly string[];
+  notTried?(hasRaces: boolean): readonly Limit[];
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Coroutine<readonly Reply[]>;
   /**

@@ -5,6 +5,7 @@ import { getOrCompute, groupBy, messageOf, truncate } from '../../../support/ind
 import { messageWithLine } from '../../../support/index-node.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../../compare/to-json.ts';
+import type { Limit } from '../../notes/caveats.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import {
   type Action,
@@ -176,7 +177,7 @@ export class InProcess implements Driver, SequenceDriver {
     return this.seen.notes(this.scheduling).join('\n') || undefined;
   }
 
-  notTried(hasRaces: boolean): readonly string[] {
+  notTried(hasRaces: boolean): readonly Limit[] {
     const { adapter, scheduling, seen } = this;
     return [
       ...seen.notTried(scheduling, hasRaces && adapter.concurrency !== 1),

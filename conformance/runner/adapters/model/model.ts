@@ -36,6 +36,7 @@ import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
 import type { LongRuns } from '../../compare/result.ts';
 import { Skippable } from '../../compare/skippable.ts';
 import { toJson } from '../../compare/to-json.ts';
+import { type Caveat, limits, ONE_WAY, unread } from '../../notes/caveats.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import {
   type Action,
@@ -360,16 +361,20 @@ export class LiveModel implements Running<number, Edge> {
     return variants ?? (isUnprovable && network === undefined ? VARIANTS : undefined);
   }
 
-  /**
-   * True if the code chooses its own steps and requires none, so that a skipped step would go
-   * unnoticed.
-   */
-  get isOneWay(): boolean {
-    return this.description.relation === 'refines' && this.reported.steps && !this.reported.owed;
+  /** The gaps and limits of the transitions so far, in a search or in a replay. */
+  caveats(): readonly Caveat[] {
+    const { description, reported, variables } = this;
+    // If the code chooses its own steps and requires none, a skipped step goes unnoticed.
+    const isOneWay = description.relation === 'refines' && reported.steps && !reported.owed;
+    return [
+      ...this.unchecked(),
+      ...limits('weakness', ...this.weaknesses()),
+      ...(isOneWay ? [ONE_WAY] : []),
+      ...unread(variables.summary().notCompared),
+    ];
   }
 
-  /** The gaps in the transitions so far. */
-  unchecked(): readonly Unchecked[] {
+  private unchecked(): readonly Unchecked[] {
     const fields = [...this.uncompared].map(
       (name): Unchecked => ({
         of: 'unmatched',
@@ -382,7 +387,7 @@ export class LiveModel implements Running<number, Edge> {
   }
 
   /** What the comparison takes on trust, as clauses for the verdict. */
-  limits(): readonly string[] {
+  private weaknesses(): readonly string[] {
     const { description, variables, wildcards } = this;
     const ignored = this.isRecorded ? (description.searchOptions ?? []) : [];
     return [

@@ -2,6 +2,8 @@
  * What the schedulers of one search have seen the code do, and what the verdict must therefore name
  * as not tried.
  */
+
+import { type Limit, limits, NAMES } from '../../notes/caveats.ts';
 import type { Unchecked } from '../../notes/notes.ts';
 import type { Scheduling } from '../contract/contract.ts';
 import type { Clock } from '../time/clock.ts';
@@ -13,13 +15,10 @@ const UNFIRED_TIMERS =
   'the code starts timers that no call awaits. If their work belongs to the action, return a promise for it. Otherwise add an action that calls `world.advance`';
 
 const NO_FAILURES = 'failures of wrapped calls (let a fake throw, after `world.choose`)';
+const FROZEN_TIME = 'timers with a delay, because no action moved the time';
 const MAX_NAMES = 4;
 
-/** The start of the text about calls that did not return in their own step. */
-export const WAITING_CALLS = 'comparing when the waiting calls of';
-
-/** The end of the text about a timer that has never fired. */
-export const IDLE_TIMER = 'because no call waited for it';
+const IDLE_TIMER = 'because no call waited for it';
 
 export class Seen {
   /** Set once a call has left something to run later, so that calls could overlap. */
@@ -76,30 +75,39 @@ export class Seen {
   notTried(
     { overlap, firesTimers, lateness, neverOverlap }: Scheduling,
     hasOverlap: boolean,
-  ): readonly string[] {
-    const { isAsync, usesTimers, ticks, longestLeft, heldBack } = this;
+  ): readonly Limit[] {
+    const { isAsync, usesTimers, ticks, longestLeft } = this;
     const isTimeFrozen = !firesTimers && ticks.size === 0;
+    const hasIdleTimer =
+      firesTimers && overlap === undefined && !hasOverlap && longestLeft > this.longestFired;
+    const idleTimer = `a timer of ${longestLeft} ms, ${IDLE_TIMER}`;
     return [
-      isAsync && !hasOverlap && 'overlapping calls, although the code is async',
-      ...neverOverlap.map(([a, b]) => `${a} overlapping ${b} (\`neverOverlap\`)`),
-      ticks.size > 0 && `other calls while the time moves in ${namesIn(ticks)}`,
-      usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
-      firesTimers &&
-        overlap === undefined &&
-        !hasOverlap &&
-        longestLeft > this.longestFired &&
-        `a timer of ${longestLeft} ms, ${IDLE_TIMER}`,
-      usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
-      this.hasWrappedCalls && !this.hasFailedCall && NO_FAILURES,
-      this.usedAtOnce.size > 0 &&
-        `a delay of ${someOf(this.usedAtOnce)}, which the code does not await`,
-      this.keptInOrder.size > 0 &&
-        `later calls of the same object overtaking ${someOf(this.keptInOrder)}, which the code does not await`,
-      this.unheld.size > 0 &&
-        `other calls right before ${someOf(this.unheld)}, because only methods that return a promise are held there`,
-      heldBack.size > 0 &&
-        `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,
-    ].filter((text) => text !== false);
+      ...limits(
+        'untried',
+        isAsync && !hasOverlap && 'overlapping calls, although the code is async',
+        ...neverOverlap.map(([a, b]) => `${a} overlapping ${b} (\`neverOverlap\`)`),
+      ),
+      ...about(ticks, `other calls while the time moves in ${NAMES}`),
+      ...untilTried(usesTimers && !firesTimers, ticks.size > 0, FROZEN_TIME),
+      ...(hasIdleTimer ? [{ kind: 'untried', id: 'idleTimer', text: idleTimer } as const] : []),
+      ...limits(
+        'untried',
+        usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
+      ),
+      ...untilTried(this.hasWrappedCalls, this.hasFailedCall, NO_FAILURES),
+      ...about(this.usedAtOnce, `a delay of ${NAMES}, which the code does not await`, MAX_NAMES),
+      ...about(
+        this.keptInOrder,
+        `later calls of the same object overtaking ${NAMES}, which the code does not await`,
+        MAX_NAMES,
+      ),
+      ...about(
+        this.unheld,
+        `other calls right before ${NAMES}, because only methods that return a promise are held there`,
+        MAX_NAMES,
+      ),
+      ...about(this.heldBack, `the calls of ${NAMES} that the binding holds back (\`world.skip\`)`),
+    ];
   }
 
   /** The gap for a timer that the scheduler should have fired, and never has. */
@@ -111,13 +119,15 @@ export class Seen {
   }
 
   /** The outcomes of calls that the runner has seen, but could not compare. */
-  notCompared(): readonly string[] {
+  notCompared(): readonly Limit[] {
     const { returning, waiting } = this;
     return [
-      returning.size > 0 &&
-        `comparing the results of ${namesIn(returning)} with the specification (\`returns\`)`,
-      waiting.size > 0 && `${WAITING_CALLS} ${namesIn(waiting)} return, unless \`read\` shows it`,
-    ].filter((text) => text !== false);
+      ...about(returning, `comparing the results of ${NAMES} with the specification (\`returns\`)`),
+      ...about(
+        waiting,
+        `comparing when the waiting calls of ${NAMES} return, unless \`read\` shows it`,
+      ),
+    ];
   }
 
   /** Tells the reader of a difference what Lockstep has done to the code. */
@@ -131,11 +141,19 @@ export class Seen {
   }
 }
 
-function namesIn(types: ReadonlySet<string>): string {
-  return [...types].sort().join(', ');
+/** The limit about these calls or methods, if there are any. */
+function about(names: ReadonlySet<string>, text: string, maxNames?: number): readonly Limit[] {
+  if (names.size === 0) return [];
+  return [{ kind: 'untried', text, names: [...names].sort(), ...(maxNames && { maxNames }) }];
+}
+
+/** The traces of a replay share one driver, so a later trace may try what an earlier one has not. */
+function untilTried(isPossible: boolean, isTried: boolean, text: string): readonly Limit[] {
+  if (isTried) return [{ kind: 'untried', text, isLifted: true }];
+  return limits('untried', isPossible && text);
 }
 
 function someOf(names: ReadonlySet<string>): string {
-  const shown = namesIn(new Set([...names].slice(0, MAX_NAMES)));
+  const shown = [...names].slice(0, MAX_NAMES).sort().join(', ');
   return names.size > MAX_NAMES ? `${shown} and others` : shown;
 }

@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { raftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
+import { gapsIn } from '../../../../conformance/runner/index.ts';
 import { libraryFiles } from '../../../../conformance/workflows/init/language.ts';
 import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
@@ -49,7 +50,7 @@ it('a Raft that polls, blocks in calls and persists under its mutex passes, with
   const first = await lab([], 10, schedules);
   const second = await lab([], 10, schedules);
   expect(first.rules).toEqual([]);
-  expect(first.result.gaps?.filter(({ of }) => of !== 'impossible')).toEqual([]);
+  expect(gapsIn(first.result.caveats).filter(({ of }) => of !== 'impossible')).toEqual([]);
   expect(second.result.actions).toEqual(first.result.actions);
 });
 

@@ -12,7 +12,7 @@ import {
 import { parseSchedule, scheduleText } from '../../../../conformance/clusters/raft-kit/schedule.ts';
 import { subjectOf } from '../../../../conformance/explorer/index.ts';
 import { modelOf, specTexts } from '../../../../conformance/explorer/session/spec.ts';
-import { finished } from '../../../../conformance/runner/index.ts';
+import { finished, gapsIn } from '../../../../conformance/runner/index.ts';
 import { findSpec } from '../../../../conformance/runner/index-node.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { FULL_BUGS, type FullOptions, fullAdapter, fullBinding } from './full-planted.ts';
@@ -79,7 +79,12 @@ it.each(fc.sample(combinations, { seed: 1, numRuns: 6 }))(
       },
     );
     const { details, limits, result } = await reportOf(binding, seed);
-    expect([details, limits, result.gaps, result.message]).toEqual(['', [], [], undefined]);
+    expect([details, limits, gapsIn(result.caveats), result.message]).toEqual([
+      '',
+      [],
+      [],
+      undefined,
+    ]);
     expect(result.actions.get('resume')).toBeGreaterThan(0);
   },
 );

@@ -6,6 +6,7 @@ import {
   type RaftOptions,
   raftBinding,
 } from '../../../../conformance/clusters/raft-kit/index.ts';
+import { limitTexts } from '../../../../conformance/runner/index.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
 import type {
   Message,
@@ -129,5 +130,6 @@ export async function reportOf(binding: ReturnType<typeof raftBinding>, seed = 1
   );
   const [report] = reports;
   if (report?.kit === undefined) throw new Error('The kit made no report');
-  return { ...report, ...report.kit, rules: report.kit.findings.map(({ rule }) => rule) };
+  const rules = report.kit.findings.map(({ rule }) => rule);
+  return { ...report, ...report.kit, rules, limits: limitTexts(report.result.caveats, 'weakness') };
 }

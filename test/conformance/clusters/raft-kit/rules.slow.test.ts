@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withSchedule } from '../../../../conformance/clusters/index.ts';
 import { type RaftRule, RULES } from '../../../../conformance/clusters/raft-kit/rules.ts';
+import { gapsIn } from '../../../../conformance/runner/index.ts';
 import { FULL_BUGS } from './full-planted.ts';
 import { BUGS, bindingOf, type Edits, edited, type Options, reportOf, stateOf } from './planted.ts';
 
@@ -182,7 +183,12 @@ describe('legal variations', () => {
       const { details, limits, result } = await reportOf(
         bindingOf(edits, { level: 'steps', runs: 20, ...options }),
       );
-      expect([details, limits, result.gaps, result.verdict]).toEqual(['', [], [], 'identical']);
+      expect([details, limits, gapsIn(result.caveats), result.verdict]).toEqual([
+        '',
+        [],
+        [],
+        'identical',
+      ]);
       expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
     },
   );

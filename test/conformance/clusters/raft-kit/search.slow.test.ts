@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { withSchedule } from '../../../../conformance/clusters/index.ts';
 import type { RaftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
 import type { Feature, Nodes } from '../../../../conformance/clusters/raft-kit/nodes.ts';
+import { gapsIn } from '../../../../conformance/runner/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { fullBinding } from './full-planted.ts';
 import { BUGS, bindingOf, edited, type Options, reportOf, stateOf } from './planted.ts';
@@ -76,7 +77,7 @@ it('a wait that fires several timers is not taken for one wrong step', async () 
   const { rules, result } = await reportOf(
     withSchedule(bindingOf({}, { deliver: queued, level: 'steps' }), schedule),
   );
-  expect([rules, result.gaps]).toEqual([[], []]);
+  expect([rules, gapsIn(result.caveats)]).toEqual([[], []]);
 });
 
 it('a wrong step is reported even if the code does not repeat it', async () => {

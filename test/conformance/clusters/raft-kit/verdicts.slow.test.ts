@@ -2,6 +2,7 @@
 import { AssertionError } from 'node:assert';
 import { describe, expect, it } from 'vitest';
 import { withSchedule } from '../../../../conformance/clusters/index.ts';
+import { gapsIn } from '../../../../conformance/runner/index.ts';
 import { byModel } from '../../../../conformance/workflows/conform/model-report.ts';
 import type {
   Message,
@@ -72,7 +73,7 @@ describe('a saved schedule', () => {
       await reportOf(bindingOf({}, { ...SMALL })),
       await reportOf(bindingOf({}, { ...SMALL, schedules: [ELECTION, twoLeaders] })),
     ]);
-    expect(merged?.result.gaps).toMatchObject([
+    expect(gapsIn(merged?.result.caveats ?? [])).toMatchObject([
       { isAccepted: false, acceptance: { line: `schedules: ['${ELECTION}', '${marked}'],` } },
     ]);
   });

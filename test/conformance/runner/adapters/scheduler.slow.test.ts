@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { World } from '../../../../conformance/runner/adapters/index.ts';
+import { limitTexts } from '../../../../conformance/runner/index.ts';
 import { check, module, project } from './support.ts';
 
 const folder = project();
@@ -326,7 +327,7 @@ test('the verdict says if the budget has left out races, and a limit on states r
   // Two calls that both set the current value do not conflict.
   const pairs = 25 * (25 * 25 - 1);
   expect(result.live?.races).toMatchObject({ states: 25, conflicts: { tried: pairs, all: pairs } });
-  expect(result.live?.notTried).toEqual([]);
+  expect(limitTexts(result.caveats, 'untried')).toEqual([]);
 });
 
 test('a callback of a wrapped function is not atomic, and a lock that polls with setImmediate protects it', async () => {

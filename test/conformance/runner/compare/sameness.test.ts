@@ -9,6 +9,7 @@ import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
+import { limitTexts } from '../../../../conformance/runner/index.ts';
 import { produce } from '../../../../src/core/immer.ts';
 import { lockstep } from './at-once.ts';
 
@@ -255,18 +256,20 @@ test('a bug in one order of any collection is found with its path, and the same 
 });
 
 test('every order of six elements is tried, so the search assumes nothing about order', () => {
-  const { sameness, assumed } = check({ size: 6, isBad: never });
+  const { sameness, caveats } = check({ size: 6, isBad: never });
   // 1,957 lists have no repeated element, and 720 of them are served.
   expect(sameness).toMatchObject({ hasAllForms: true, forms: 1957 + 720 - 65 });
-  expect(assumed?.join()).not.toContain('order');
+  expect(limitTexts(caveats, 'premise').join()).not.toContain('order');
 });
 
 describe('a collection with too many orders', () => {
   test('passes without trying them all, and the verdict says so', () => {
-    const { complete, states, sameness, assumed } = check({ size: 12, isBad: never });
+    const { complete, states, sameness, caveats } = check({ size: 12, isBad: never });
     expect([complete, states]).toEqual([true, 2 ** 12 + 1]);
     expect(sameness?.forms).toBeLessThan(6 * 2 ** 12);
-    expect(assumed?.join()).toContain('only a sample of the orders was tried');
+    expect(limitTexts(caveats, 'premise').join()).toContain(
+      'only a sample of the orders was tried',
+    );
   });
 
   test.each<[string, Desk['isBad']]>([
@@ -285,7 +288,7 @@ test('code that may depend on the order is checked exhaustively only if every or
   expect(free(9)).toMatchObject({
     verdict: 'identical',
     complete: false,
-    unproved: expect.stringContaining('depend on the order'),
+    caveats: [{ kind: 'unproved', text: expect.stringContaining('depend on the order') }],
   });
 });
 

@@ -1,5 +1,6 @@
 /** The printed table passes correct code, and does not follow the bug of wrong code. */
 import { describe, expect, test } from 'vitest';
+import { gapsIn } from '../../../../conformance/runner/index.ts';
 import { module, project } from '../adapters/support.ts';
 import { acquire, advised, check, LOCK, type Lock, lock, release, SHIP, ship } from './support.ts';
 
@@ -11,7 +12,9 @@ async function followed(options: object): Promise<{ lines: string; label: string
   const first = await check(folder, options);
   expect(first.verdict).toBe('incomplete');
   const second = await check(folder, advised(options, first));
-  const lines = first.result.gaps?.map(({ acceptance }) => Reflect.get(acceptance, 'line'));
+  const lines = gapsIn(first.result.caveats).map(({ acceptance }) =>
+    Reflect.get(acceptance, 'line'),
+  );
   return { lines: lines?.join('\n') ?? '', label: second.claim.split(' ')[0] ?? '' };
 }
 
@@ -244,7 +247,7 @@ test('an entry that gives undefined is not called missing', async () => {
     out: () => undefined,
   };
   const { result } = await check(folder, { ...options, steps });
-  expect(result.gaps?.map(({ text }) => text)).toEqual([
+  expect(gapsIn(result.caveats).map(({ text }) => text)).toEqual([
     'the event out, whose entry in `steps` gives undefined',
   ]);
 });

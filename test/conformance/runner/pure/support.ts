@@ -1,7 +1,7 @@
 /** Small specifications and reducers for the tests of `pureBinding`. */
 import { runInThisContext } from 'node:vm';
 import { pureBinding } from '../../../../conformance/index.ts';
-import { acceptingLines } from '../../../../conformance/runner/index.ts';
+import { acceptingLines, gapsIn } from '../../../../conformance/runner/index.ts';
 import type { Search } from '../../../../conformance/workflows/conform/model-report.ts';
 import type { Folder } from '../../cli/support.ts';
 import { conform, module } from '../adapters/support.ts';
@@ -99,7 +99,7 @@ export function bind(options: object) {
 
 /** The options with the table and the acceptances that a check has printed. */
 export function advised(options: object, { result }: Awaited<ReturnType<typeof check>>): object {
-  const open = (result.gaps ?? []).filter(({ isAccepted }) => !isAccepted);
+  const open = gapsIn(result.caveats).filter(({ isAccepted }) => !isAccepted);
   const lines = acceptingLines(open).flatMap((place) => place.lines);
   return { ...options, ...runInThisContext(`({\n${lines.join('\n')}\n})`) };
 }

@@ -84,7 +84,7 @@ test('after an interrupt, a model that never started is counted as not run, even
 });
 
 test('when two conformance reports are merged, a warning that the code omits a choice that the specification allows is kept', () => {
-  const plain = emptyReport('lock', '');
+  const plain = emptyReport('lock');
   const choices = [{ action: 'Grant', count: 1, example: 'holder = c2' }];
   expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([
     { result: { choices } },

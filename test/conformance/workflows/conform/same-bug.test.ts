@@ -11,7 +11,7 @@ import { sameBug } from '../../../../conformance/workflows/conform/same-bug.ts';
 
 function failed(name: string, divergence: Partial<DivergenceDocument> = {}): ModelReport {
   const places = { specSource: 'M.tla:3:1', codeSource: 'm.ts:8' };
-  return { ...emptyReport(name, ''), divergence: typedAs({ ...places, ...divergence }) };
+  return { ...emptyReport(name), divergence: typedAs({ ...places, ...divergence }) };
 }
 
 it('a run is a better example than a state that may be unreachable, also for the verdict', () => {
