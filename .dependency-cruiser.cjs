@@ -170,6 +170,20 @@ const conformance = [
     { path: '^src/(?!core/)' },
   ),
   forbid(
+    'comparison-knows-no-kind',
+    'The search and the walks know the code only through the interface Sides.',
+    { path: '^conformance/runner/compare/' },
+    { path: '^conformance/runner/(kinds\\.ts$|(mapped|declared|pure|adapters)/)' },
+  ),
+  forbid(
+    'replay-knows-no-kind',
+    'The replay and the property-based tests get their sides from kinds.ts, or from a caller.',
+    {
+      path: '^conformance/runner/(replay/(index|behaviours)|wide/(comparer|focus|test-node))\\.ts$',
+    },
+    { path: '^conformance/runner/(mapped|declared|pure|adapters)/' },
+  ),
+  forbid(
     'centre-needs-no-store',
     'The store is an accessory, which only the tools for clusters and their commands import.',
     { path: '^conformance/(?!clusters/|cli/)' },

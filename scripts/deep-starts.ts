@@ -14,10 +14,9 @@ import {
   withoutProperties,
 } from '../conformance/checker/index.ts';
 import { loadModule } from '../conformance/checker/semantics/modules.ts';
-import type { AnyBinding, Binding, BoundModel } from '../conformance/runner/compare/binding.ts';
-import { pairCheck } from '../conformance/runner/compare/pair.ts';
-import { sidesOf } from '../conformance/runner/compare/sides.ts';
+import type { AnyBinding, BoundModel, OpenBinding } from '../conformance/runner/compare/binding.ts';
 import { toPlain } from '../conformance/runner/compare/tla.ts';
+import { sidesOf } from '../conformance/runner/kinds.ts';
 import { packageRoot } from '../conformance/runner/project/folder.ts';
 import { findSpec, loadSpec } from '../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../src/core/index.ts';
@@ -35,7 +34,7 @@ interface Deep {
  */
 function recorded<S, A extends Tagged>(
   program: Program,
-  binding: Binding<S, A>,
+  binding: OpenBinding<S, A>,
   config: string,
 ): string {
   const sides = sidesOf(program, binding);
@@ -43,7 +42,7 @@ function recorded<S, A extends Tagged>(
   if (!('run' in code && typeof code.run === 'function'))
     throw new Error(`${config} must set Start`);
   const states: readonly S[] = code.run();
-  const check = pairCheck(sides);
+  const check = sides.pairCheck();
   const wrong = states.findIndex((state) => !check.compare(sides.pair(state)));
   if (wrong >= 0)
     throw new Error(`${config}: code and specification differ after ${wrong} steps of the run`);

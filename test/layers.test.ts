@@ -56,6 +56,8 @@ const planted: readonly Planted[] = [
   ['immer-once', 'src/paxos/b.ts', 'immer'],
   ['engines-know-no-code', 'conformance/checker/explore/a.ts', '../../../src/core/index.ts'],
   ['by-the-entry-point', 'conformance/runner/b.ts', '../checker/compile/index.ts'],
+  ['comparison-knows-no-kind', 'conformance/runner/compare/a.ts', '../pure/sides.ts'],
+  ['replay-knows-no-kind', 'conformance/runner/replay/index.ts', '../declared/sides.ts'],
   ['centre-needs-no-store', 'conformance/bindings/a.ts', '../../src/node/store/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/a.ts', '../values/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/b.ts', '../semantics/a.ts'],

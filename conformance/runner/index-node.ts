@@ -3,7 +3,6 @@ export {
   COMMAND,
   isChild,
   isLive,
-  startedBinding,
   TIMEOUT,
 } from './adapters/binding/binding.ts';
 export type { Command } from './adapters/binding/options.ts';

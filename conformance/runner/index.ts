@@ -24,25 +24,21 @@ export {
 } from './adapters/model/graph.ts';
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
+export { liveModelOf, StatefulSides } from './adapters/model/sides.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
-  type Abstraction,
   type AnyBinding,
   anyBinding,
   type Binding,
   type BoundModel,
   type DefaultWalks,
-  type HelperCall,
-  type InvalidInput,
+  erased,
+  isDeclared,
   isDefault,
   isNotWritten,
+  isPure,
   notWritten,
-  type OfPart,
-  ofPart,
-  type Refinement,
-  type Relation,
-  type RequiredStep,
-  type SpecStep,
+  type OpenBinding,
   titleOf,
 } from './compare/binding.ts';
 export { calledDefinitions } from './compare/called.ts';
@@ -59,7 +55,8 @@ export { STUTTER } from './compare/labels.ts';
 export { isNilName } from './compare/matcher.ts';
 export { ifAny, type MergeRules, merge, ofWorst, RESULT_RULES, union } from './compare/merge.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
-export { type PairCheck, pairCheck } from './compare/pair.ts';
+export type { Mismatch } from './compare/mismatch.ts';
+export type { PairCheck } from './compare/pair.ts';
 export { CodeSuccessor, Pair, type PairPath } from './compare/paired-states.ts';
 export {
   type Entry,
@@ -71,6 +68,16 @@ export {
   type Sameness,
   stepHash,
 } from './compare/reached.ts';
+export {
+  type Abstraction,
+  type HelperCall,
+  type InvalidInput,
+  type OfPart,
+  ofPart,
+  type Refinement,
+  type RequiredStep,
+  type SpecStep,
+} from './compare/refinement.ts';
 export type { LockstepProgress, LockstepResult, PlainResult, Stop } from './compare/result.ts';
 export {
   INTERRUPTION,
@@ -79,8 +86,8 @@ export {
   stoppedResult,
   withCaveats,
 } from './compare/result.ts';
-export { DEFAULT_SEED, type SearchOptions, search } from './compare/search.ts';
-export { codeOf, type Mismatch, Sides, sidesOf } from './compare/sides.ts';
+export { DEFAULT_SEED, type SearchOptions } from './compare/search.ts';
+export type { Relation, Sides } from './compare/sides.ts';
 export {
   asMap,
   asMaps,
@@ -106,6 +113,7 @@ export {
   type WideSummary,
 } from './compare/wide.ts';
 export { fieldName, Witnesses } from './compare/witnesses.ts';
+export { codeOf, search, sidesOf } from './kinds.ts';
 export {
   type Caveat,
   caveatNotes,

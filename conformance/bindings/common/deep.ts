@@ -98,8 +98,8 @@ export function withDeepModels<S, A extends Tagged, V extends string>(
   return {
     ...binding,
     models: [...binding.models, ...modelsOf(module, models).map((model) => ({ ...model, spec }))],
-    code: (constant, program): Model<S, A> | DeepCode<S, A> => {
-      const code = binding.code(constant, program);
+    code: (constant): Model<S, A> | DeepCode<S, A> => {
+      const code = binding.code(constant);
       const start = startOf(constant);
       if (start === undefined) return code;
       const steps = runs[start];

@@ -3,9 +3,9 @@ import { usageError } from '../../checker/index.ts';
 import {
   type Accepted,
   type AnyBinding,
-  anyBinding,
   BindingError,
   checkedAcceptances,
+  erased,
   suggestion,
 } from '../../runner/index.ts';
 import {
@@ -196,13 +196,12 @@ export function raftBinding<N, M = unknown>(
     walks: { count: options.runs ?? RUNS, depth: STEPS },
   } as const;
   return {
-    ...anyBinding({
+    ...erased({
       protocol,
       spec: specPath(),
       models: [model],
       accept,
-      code: refuse,
-      refinement: refuse,
+      sides: refuse,
       source: refuse,
     }),
     kit,

@@ -12,7 +12,7 @@ import {
   type Program,
   plainLayout,
 } from '../../checker/index.ts';
-import type { Binding, Overrides } from '../../runner/index.ts';
+import { isPure, type OpenBinding, type Overrides } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type ItfTrace, writeItfTrace } from '../../traces/index.ts';
@@ -129,10 +129,10 @@ export function onlyWay({ spec, config, read }: SpecFiles, steps: number): At {
  */
 export function machineFor<S, A extends Tagged>(
   program: Program,
-  binding: Binding<S, A>,
+  binding: OpenBinding<S, A>,
   isOwn: boolean,
 ): Machine<State> {
-  return isOwn && binding.start === undefined
+  return isOwn && isPure(binding)
     ? new CodeMachine(program, {
         binding,
         telling: binding,

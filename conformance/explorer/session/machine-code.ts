@@ -7,16 +7,15 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/index.ts';
 import {
-  type Binding,
   type CodeSuccessor,
   callText,
   initialPairs,
   type Mismatch,
+  type OpenBinding,
   type Pair,
   type PairCheck,
   pairA,
   pairB,
-  pairCheck,
   type Sides,
   STUTTER,
   sidesOf,
@@ -33,8 +32,8 @@ type Labelled<S> = Transition<Pair<S>> & { readonly label: number };
 
 /** The code being explored, and an instrumented variant that reports its guards. */
 export interface Code<S, A extends Tagged> {
-  readonly binding: Binding<S, A>;
-  readonly telling: Binding<S, A>;
+  readonly binding: OpenBinding<S, A>;
+  readonly telling: OpenBinding<S, A>;
   readonly variant: Variant;
 }
 
@@ -43,15 +42,12 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
   private readonly code: Code<S, A>;
   private readonly sides: Sides<S, A>;
   private readonly check: PairCheck<S, A>;
-  /** A binding whose steps are inferred has no list of its actions. */
-  private readonly isInferring: boolean;
 
   constructor(program: Program, code: Code<S, A>) {
     this.program = program;
     this.code = code;
     this.sides = sidesOf(program, code.binding);
-    this.check = pairCheck(this.sides);
-    this.isInferring = code.binding.sides !== undefined;
+    this.check = this.sides.pairCheck();
   }
 
   /**
@@ -60,7 +56,9 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
    */
   isBound(): boolean {
     return this.program.instances.every(({ name }) =>
-      this.isInferring ? this.place(name) !== undefined : this.sides.actionTypes.includes(name),
+      this.sides.traits.listsActions
+        ? this.sides.actionTypes.includes(name)
+        : this.place(name) !== undefined,
     );
   }
 
@@ -81,7 +79,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const found = [
       ...check.successors.map((c) => this.ofCode(from, c)),
       ...check.mismatches.flatMap((m) => this.withoutCode(from, m)),
-      ...(this.isInferring ? this.idleTransitions(from) : []),
+      ...(this.sides.traits.omitsIdleSteps ? this.idleTransitions(from) : []),
     ];
     return found.sort((a, b) => order(a) - order(b) || compareTargets(a.to, b.to));
   }
@@ -136,7 +134,7 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
 
   /** Actions of the network or the disk have no function in the protocol. */
   private sourceOf(action: string): { readonly file: string; readonly name: string } | undefined {
-    const isOfCode = this.isInferring || this.sides.actionTypes.includes(action);
+    const isOfCode = !this.sides.traits.listsActions || this.sides.actionTypes.includes(action);
     const source = isOfCode ? this.code.binding.source(action) : undefined;
     return source !== undefined && this.code.variant.has(source.file) ? source : undefined;
   }
@@ -146,7 +144,9 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const stays = c.label === STUTTER && c.fpA === from.fpA && c.fpB === from.fpB;
     // A step that could not be inferred is shown as the one that its event names.
     const label =
-      this.isInferring && !matched ? this.sides.labelFor(c.action, from.state).label : c.label;
+      !this.sides.traits.listsActions && !matched
+        ? this.sides.labelFor(c.action, from.state).label
+        : c.label;
     const side = matched || stays ? 'both' : 'code';
     return { label, ...this.called(label, c.action), side, difference: undefined, to: c };
   }

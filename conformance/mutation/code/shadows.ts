@@ -19,7 +19,6 @@ import {
   type Pair,
   type PairCheck,
   type PairPath,
-  pairCheck,
   type SearchOptions,
   type Sides,
   search,
@@ -402,7 +401,7 @@ export class SharedWalk<S, A extends Tagged> {
       let trial = this.trials.get(mutant);
       if (trial === undefined) {
         const sides = sidesOf(program, this.binding);
-        trial = { sides, check: pairCheck(sides), tries: { fresh: 0, repeated: 0 } };
+        trial = { sides, check: sides.pairCheck(), tries: { fresh: 0, repeated: 0 } };
         this.trials.set(mutant, trial);
         const initial = initialPairs(sides);
         if ('divergence' in initial) return initial.divergence;

@@ -25,7 +25,8 @@ import {
 import { stopwatch } from '../../support/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
 import { checkLive, type LiveResult } from '../adapters/check/check.ts';
-import type { Binding, BoundModel } from '../compare/binding.ts';
+import { StatefulSides } from '../adapters/model/sides.ts';
+import type { BoundModel, OpenBinding } from '../compare/binding.ts';
 import { atOnce, type Coroutine } from '../compare/coroutine.ts';
 import type { OnPair } from '../compare/exhaustive.ts';
 import {
@@ -35,7 +36,9 @@ import {
   stoppedResult,
 } from '../compare/result.ts';
 import { DEFAULT_SEED, searchWaiting } from '../compare/search.ts';
-import { UnfitValue } from '../compare/sides.ts';
+import type { Sides } from '../compare/sides.ts';
+import { UnfitValue } from '../compare/unfit-value.ts';
+import { sidesOf } from '../kinds.ts';
 import { withAcceptance } from '../notes/caveats.ts';
 import { acceptanceOf } from '../project/acceptance.ts';
 import type { Selected } from '../project/catalogue.ts';
@@ -165,7 +168,11 @@ class ModelCheck {
     const all = { isRecorded: true, walks: this.walks };
     const result =
       wide === undefined
-        ? kept.run((program) => binding.open((typed) => atOnce(this.search(program, typed, all))))
+        ? kept.run((program) =>
+            binding.open((typed) =>
+              atOnce(this.search(program, () => sidesOf(program, typed), all)),
+            ),
+          )
         : await kept.run((program) => binding.open((typed) => this.wide(program, typed)));
     return { result, paths: undefined };
   }
@@ -189,7 +196,7 @@ class ModelCheck {
       maxStates,
       ceiling,
       search: (started, over) =>
-        this.search(program, started, {
+        this.search(program, () => new StatefulSides(program, binding.protocol, started), {
           isRecorded: over !== 'second stage',
           walks: over === 'system' ? walks : undefined,
         }),
@@ -201,7 +208,7 @@ class ModelCheck {
 
   private *search<S, A extends Tagged>(
     program: Program,
-    binding: Binding<S, A>,
+    open: () => Sides<S, A>,
     { isRecorded, walks }: Pick<Budget, 'walks'> & { readonly isRecorded: boolean },
   ): Coroutine<LockstepResult> {
     const { model, isShipped } = this.loaded;
@@ -232,7 +239,7 @@ class ModelCheck {
       onWarning: this.onWarning,
     };
     try {
-      const found = yield* searchWaiting(program, binding, options, onPair);
+      const found = yield* searchWaiting(open(), options, onPair);
       return this.unlessUncompared(inspection.judged(found));
     } catch (error) {
       if (error instanceof UnfitValue) this.uncompared.add(error);
@@ -250,7 +257,7 @@ class ModelCheck {
 
   private async wide<S, A extends Tagged>(
     program: Program,
-    binding: Binding<S, A>,
+    binding: OpenBinding<S, A>,
   ): Promise<LockstepResult> {
     const { model, selected, isShipped } = this.loaded;
     const { seed = DEFAULT_SEED, only, inFull, skips = [], audit: mode } = this.budget;

@@ -5,12 +5,12 @@
  */
 import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
-import type { Abstraction } from './binding.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import type { SpecState } from './collector.ts';
 import type { Duplicates } from './duplicates.ts';
 import { type Misfit, misread, quoted, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
+import type { Abstraction } from './refinement.ts';
 
 /** The number of cached results per part. */
 const CACHE_SIZE = 1 << 17;

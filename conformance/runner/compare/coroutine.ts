@@ -7,6 +7,9 @@ import { usageError } from '../../checker/index.ts';
 /** A computation that may have to wait. The promises that it yields never reject. */
 export type Coroutine<T> = Generator<Promise<void>, T, void>;
 
+/** A computation with nothing to do. */
+export function* done(): Coroutine<void> {}
+
 /** Like `await`, inside a coroutine. */
 export function* awaited<T>(promise: PromiseLike<T>): Coroutine<T> {
   let outcome = (): T => {

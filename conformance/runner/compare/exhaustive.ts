@@ -3,18 +3,17 @@
  * specification state.
  */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Program, usageError } from '../../checker/index.ts';
-import type { Binding } from './binding.ts';
+import { usageError } from '../../checker/index.ts';
 import type { Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import type { Divergence } from './findings.ts';
 import { Growth } from './growth.ts';
 import { initialPairsUpTo } from './initial.ts';
-import { type PairCheck, pairCheck } from './pair.ts';
+import type { PairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { type Entry, invalidBy, limitsBy, Reached, stepHash } from './reached.ts';
 import { type LockstepProgress, type LockstepResult, Tally, withCaveats } from './result.ts';
-import { type Sides, sidesOf } from './sides.ts';
+import type { Sides } from './sides.ts';
 
 export interface LockstepOptions {
   /**
@@ -54,15 +53,14 @@ export type OnPair<S, A extends Tagged> = (
  * @throws LayoutMismatch (see `withProgram`), TlaError
  */
 export function* lockstepWaiting<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
+  sides: Sides<S, A>,
   options: LockstepOptions,
   onPair?: OnPair<S, A>,
 ): Coroutine<LockstepResult> {
-  const search = new Exhaustive(program, binding, options, onPair);
+  const search = new Exhaustive(sides, options, onPair);
   const result = yield* search.run();
   if (options.onWarning !== undefined)
-    for (const { text } of search.sides.doubts()) options.onWarning(text);
+    for (const { text } of sides.doubts()) options.onWarning(text);
   return result;
 }
 
@@ -78,7 +76,7 @@ const OF_COPY =
   ' (the sides agree in an equal state, so look for a dependence on the identity of an object, or on an outer variable)';
 
 class Exhaustive<S, A extends Tagged> {
-  readonly sides: Sides<S, A>;
+  private readonly sides: Sides<S, A>;
   private readonly options: LockstepOptions;
   private readonly comparison: PairCheck<S, A>;
   private readonly reached: Reached<Pair<S>>;
@@ -92,20 +90,15 @@ class Exhaustive<S, A extends Tagged> {
 
   private readonly onPair: OnPair<S, A> | undefined;
 
-  constructor(
-    program: Program,
-    binding: Binding<S, A>,
-    options: LockstepOptions,
-    onPair: OnPair<S, A> | undefined,
-  ) {
-    this.sides = sidesOf(program, binding);
-    if (options.isShipped === true) this.sides.sampleChoices();
+  constructor(sides: Sides<S, A>, options: LockstepOptions, onPair: OnPair<S, A> | undefined) {
+    this.sides = sides;
+    if (options.isShipped === true) sides.told?.sample();
     this.options = options;
     this.onPair = onPair;
     this.reached = new Reached(options.isShipped);
     this.tally = new Tally(this.sides);
     this.growth = new Growth(this.sides);
-    this.comparison = pairCheck(this.sides, (pair) => this.reached.find(pair) >= 0);
+    this.comparison = this.sides.pairCheck((pair) => this.reached.find(pair) >= 0);
   }
 
   private visit(pair: Pair<S>, choice: number, from?: Entry<Pair<S>>): void {
@@ -118,7 +111,7 @@ class Exhaustive<S, A extends Tagged> {
   }
 
   *run(): Coroutine<LockstepResult> {
-    if (this.sides.running !== undefined) yield* this.sides.running.prepare([]);
+    yield* this.sides.prepare([]);
     const limit = this.options.maxStates ?? Infinity;
     const initial = initialPairsUpTo(this.sides, limit);
     if (initial === undefined)
@@ -141,7 +134,7 @@ class Exhaustive<S, A extends Tagged> {
     }
     const shortfall = this.tally.shortfall();
     if (shortfall !== undefined) return { ...this.result('incomplete'), ...shortfall };
-    if (this.sides.running !== undefined) return this.result('identical');
+    if (this.sides.traits.hasOpaqueStates) return this.result('identical');
     const { sameness } = this.reached;
     const invalid = invalidBy(sameness);
     if (invalid !== undefined) return { ...this.result('incomplete', invalid), sameness };
@@ -150,13 +143,12 @@ class Exhaustive<S, A extends Tagged> {
 
   /** Expands one level of the search, and returns a result if the check ends there. */
   private *level(): Coroutine<LockstepResult | undefined> {
-    const { options, reached } = this;
-    const { running } = this.sides;
+    const { options, reached, sides } = this;
     const limit = options.maxStates ?? Infinity;
     let i = 0;
     for (const entry of this.current) {
-      if (running?.isPrepared(entry.node.state) === false) {
-        yield* running.prepare(this.current.slice(i, i + LOOKAHEAD).map(({ node }) => node.state));
+      if (!sides.isPrepared(entry.node.state)) {
+        yield* sides.prepare(this.current.slice(i, i + LOOKAHEAD).map(({ node }) => node.state));
         this.report(i);
       }
       const divergence = this.expand(entry);
@@ -167,7 +159,7 @@ class Exhaustive<S, A extends Tagged> {
       // its own.
       if (
         options.maxStates === undefined &&
-        running === undefined &&
+        !sides.traits.hasOpaqueStates &&
         this.growth.isDue(reached.count)
       ) {
         const endless = this.growth.probe(reached.count, (n) => this.pairsTo(n));

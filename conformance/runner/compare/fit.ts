@@ -17,9 +17,9 @@ import {
 } from '../../checker/index.ts';
 import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
-import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
+import { type BoundModel, isDeclared, type OpenBinding } from './binding.ts';
 import { calledDefinitions } from './called.ts';
-import { entryOf } from './cast.ts';
+import { entryOf, typedAs } from './cast.ts';
 import {
   BindingError,
   didYouMean,
@@ -28,6 +28,7 @@ import {
   rawProperty,
   suggestion,
 } from './misfit.ts';
+import type { HelperCall, Refinement, SpecStep } from './refinement.ts';
 
 type Kind = 'string' | 'function' | 'array' | 'object';
 
@@ -43,29 +44,25 @@ const REQUIRED: Needed = {
     'the mapping from the code to the variables and actions of the specification',
   ],
 };
-const OPTIONAL: readonly string[] = [
-  'protocol',
-  'part',
-  'relation',
-  'source',
-  'start',
-  'sides',
-  'wide',
-  'accept',
-];
+const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source', 'wide', 'accept'];
 
 /** @throws BindingError if a part is missing or unknown, or a model has an unknown size */
 export function requireParts(binding: object): void {
   const found = asRecord(binding);
-  const missing = partsMissing('the binding', found, REQUIRED, []);
-  const wrong =
-    missing.length > 0
-      ? missing
-      : [
-          ...unknownSizes(found.models),
-          ...unknownParts('a binding', found, [...Object.keys(REQUIRED), ...OPTIONAL], []),
-        ];
+  const sizes = unknownSizes(found.models);
+  const wrong = isDeclared(typedAs<OpenBinding<unknown, Tagged>>(binding))
+    ? wrongParts(found, sizes)
+    : sizes;
   if (wrong.length > 0) throw new BindingError(String(found.protocol ?? 'the file'), wrong);
+}
+
+function wrongParts(
+  found: Readonly<Record<string, unknown>>,
+  sizes: readonly Misfit[],
+): readonly Misfit[] {
+  const missing = partsMissing('the binding', found, REQUIRED, []);
+  const known = [...Object.keys(REQUIRED), ...OPTIONAL];
+  return missing.length > 0 ? missing : [...sizes, ...unknownParts('a binding', found, known, [])];
 }
 
 const SIZES: readonly BoundModel['size'][] = ['small', 'default', 'large', 'walks'];

@@ -21,7 +21,7 @@ import { isAnyMap, isAnySet } from '../../support/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import { isSameState } from './collector.ts';
 import { STUTTER } from './labels.ts';
-import { type Focus, type PairCheck, pairCheck } from './pair.ts';
+import type { Focus, PairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { pairA, pairB } from './reached.ts';
 import type { Sides } from './sides.ts';
@@ -58,7 +58,7 @@ export class Growth<S, A extends Tagged> {
 
   constructor(sides: Sides<S, A>) {
     this.sides = sides;
-    this.check = pairCheck(sides);
+    this.check = sides.pairCheck();
   }
 
   /** Returns true if it is time for another probe. */
@@ -79,7 +79,9 @@ export class Growth<S, A extends Tagged> {
         if (found !== undefined) return found;
       }
     }
-    const found = this.sides.isInferred ? this.afterWalk(pathTo(states - 1), states) : undefined;
+    const found = this.sides.traits.mayHideCounters
+      ? this.afterWalk(pathTo(states - 1), states)
+      : undefined;
     if (found !== undefined) return found;
 
     this.next = Math.max(states * 2, this.spent / PROBE_BUDGET);
@@ -131,7 +133,8 @@ export class Growth<S, A extends Tagged> {
       if (round === ROUNDS_OF_COLLECTION || round === ROUNDS) {
         const last = at;
         // A reducer's counter that the specification lacks is common, and its cycles are long.
-        const isHidden = this.sides.isInferred && rounds.every((one) => isSameState(one, last));
+        const isHidden =
+          this.sides.traits.mayHideCounters && rounds.every((one) => isSameState(one, last));
         const found = this.describe(path, [...rounds, at], steps, round === ROUNDS || isHidden);
         if (found !== undefined) return found;
       }
@@ -147,7 +150,7 @@ export class Growth<S, A extends Tagged> {
   private retake(from: Pair<S>, step: CodeSuccessor<S, A>): CodeSuccessor<S, A> | undefined {
     this.spent += 1;
     // A divergence can be ignored here, because the search will find it by a shorter path.
-    const focus = this.sides.isInferred ? this.focusOn(from, step) : undefined;
+    const focus = this.sides.traits.mayHideCounters ? this.focusOn(from, step) : undefined;
     if (orUndefined(() => this.check.compare(from, focus)) !== true) return undefined;
     const found = this.check.within.filter((c) => c.action.type === step.action.type);
     return (

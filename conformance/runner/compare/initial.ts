@@ -56,7 +56,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<
   try {
     states = sides.code.init();
   } catch (error) {
-    if (sides.running !== undefined && error instanceof TlaError) throw error;
+    if (sides.traits.hasOpaqueStates && error instanceof TlaError) throw error;
     const message = `${isNotWritten(error) ? '' : 'the code raised an error in its initial state: '}${messageOf(error)}`;
     return { divergence: { ...NOTHING, message, error, spec: [...spec.values()] } };
   }
@@ -85,7 +85,7 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<
   for (const [key, values] of spec) {
     if (seen.has(key)) continue;
     if (first !== undefined) sides.choices?.record('Init', 'Init', values, sides.abstract(first));
-    if (sides.relation === 'refines' || sides.running !== undefined) continue;
+    if (sides.traits.mayChooseStart) continue;
     const message = 'the specification has an initial state that the code lacks';
     return {
       divergence: {

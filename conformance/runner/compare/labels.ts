@@ -2,11 +2,11 @@
  * A label is a number for a step of the specification: an action's name with the values of its
  * parameters.
  */
-import type { ActionLabel, Program } from '../../checker/index.ts';
+import { type ActionLabel, labelsOfInstance, type Program } from '../../checker/index.ts';
 import { getOrCompute, groupBy, oneLine } from '../../support/index.ts';
 import { actionText, callText } from './action-text.ts';
-import type { SpecStep } from './binding.ts';
 import { Recent } from './recent.ts';
+import type { SpecStep } from './refinement.ts';
 
 /**
  * The label of a stuttering step: a step of the code that is bound to no step of the specification.
@@ -83,6 +83,13 @@ export class Labels {
   action(label: number): ActionLabel | undefined {
     const inst = this.named[this.instanceOfLabel[label] ?? -1];
     return inst === undefined ? undefined : { name: inst.name, parameters: inst.parameters };
+  }
+
+  /** The names of the step with this label, after each of the definitions that lead to it. */
+  callersOf(label: number): readonly ActionLabel[] {
+    return this.instancesOf(label)
+      .flatMap((i) => this.program.instances[i] ?? [])
+      .flatMap(labelsOfInstance);
   }
 
   nameOf(label: number): string {

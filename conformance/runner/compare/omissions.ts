@@ -11,9 +11,11 @@ import type { Tagged } from '../../../src/core/index.ts';
 import { grouped } from '../../support/index.ts';
 import { isSameState } from './collector.ts';
 import { STUTTER } from './labels.ts';
+import type { Mismatch } from './mismatch.ts';
+import type { Focus, PairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair } from './paired-states.ts';
 import { pairKey } from './reached.ts';
-import type { Mismatch, Sides } from './sides.ts';
+import type { Sides } from './sides.ts';
 import type { SpecEdge } from './spec-graph.ts';
 
 /** The most states that silent steps may lead to, in the search for one step. */
@@ -42,11 +44,19 @@ export class Omissions<S, A extends Tagged> {
     this.covers = covers;
   }
 
+  /** Adds the omissions at the pair of a check, unless it has found a wrong step. */
+  addTo(check: PairCheck<S, A>, pair: Pair<S>, focus: Focus<A> | undefined): void {
+    // A wrong step may be the missing one with a fault.
+    if (check.mismatches.length > 0) return;
+    const isWanted = focus && ((label: number): boolean => focus.hasLabel(label));
+    check.mismatches.push(...this.at(pair, check.successors, isWanted));
+  }
+
   /**
    * @param successors steps of the code from this pair
    * @param isWanted tells whether to look for the steps with a label, if the steps are not all
    */
-  at(
+  private at(
     pair: Pair<S>,
     successors: readonly CodeSuccessor<S, A>[],
     isWanted: ((label: number) => boolean) | undefined,

@@ -214,7 +214,7 @@ export class Tally<S, A extends Tagged> {
 
   add(c: CodeSuccessor<S, A>): void {
     if (c.label !== STUTTER) this.steps += 1;
-    const refines = this.sides.relation === 'refines' || this.sides.isInferred;
+    const refines = this.sides.relation === 'refines' || this.sides.coverage === undefined;
     if (refines) this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
     if (refines || c.label === STUTTER)
       this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
@@ -248,7 +248,7 @@ export class Tally<S, A extends Tagged> {
    */
   private counts(): Pick<LockstepResult, 'actions' | 'sequences' | 'inferred' | 'untakenSteps'> {
     const { sides } = this;
-    if (sides.relation === 'identical' && !sides.isInferred)
+    if (sides.relation === 'identical' && sides.coverage !== undefined)
       return { actions: sides.coverage(this.byLabel, this.byType) };
 
     const sequences = this.sequences();
@@ -266,7 +266,7 @@ export class Tally<S, A extends Tagged> {
     return {
       actions,
       sequences,
-      ...(sides.running === undefined && { untakenSteps }),
+      ...(sides.traits.countsActions && { untakenSteps }),
     };
   }
 

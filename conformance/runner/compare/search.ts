@@ -3,11 +3,11 @@
  * in every run.
  */
 import type { Tagged } from '../../../src/core/index.ts';
-import type { Program } from '../../checker/index.ts';
-import type { Binding, BoundModel } from './binding.ts';
-import { atOnce, type Coroutine } from './coroutine.ts';
+import type { BoundModel } from './binding.ts';
+import type { Coroutine } from './coroutine.ts';
 import { type LockstepOptions, lockstepWaiting, type OnPair } from './exhaustive.ts';
 import type { LockstepResult } from './result.ts';
+import type { Sides } from './sides.ts';
 import { walksWaiting } from './walk.ts';
 
 /**
@@ -20,28 +20,19 @@ export interface SearchOptions extends LockstepOptions, Pick<BoundModel, 'walks'
   readonly seed?: number | undefined;
 }
 
-/** @throws LayoutMismatch (see `withProgram`), TlaError */
-export function search<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
-  options: SearchOptions,
-  onPair?: OnPair<S, A>,
-): LockstepResult {
-  return atOnce(searchWaiting(program, binding, options, onPair));
-}
-
-/** Like `search`, for code that may have to be awaited. */
+/**
+ * Yields whenever the code must be awaited.
+ * @throws LayoutMismatch (see `withProgram`), TlaError
+ */
 export function searchWaiting<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
+  sides: Sides<S, A>,
   options: SearchOptions,
   onPair?: OnPair<S, A>,
 ): Coroutine<LockstepResult> {
-  if (options.walks === undefined) return lockstepWaiting(program, binding, options, onPair);
+  if (options.walks === undefined) return lockstepWaiting(sides, options, onPair);
   const { count, depth, rare } = options.walks;
   return walksWaiting(
-    program,
-    binding,
+    sides,
     { ...options, walks: count, depth, rare, seed: options.seed ?? DEFAULT_SEED },
     onPair,
   );

@@ -5,7 +5,9 @@ import { evaluate, isSameState, type SpecState, StateCollector } from './collect
 export interface SpecNode extends SpecState {
   /** Undefined until `stepsFrom` is called. */
   steps: readonly SpecEdge[] | undefined;
-  /** Whether it satisfies the constraints, once a check has found that out. */
+  /** The results of single labels, for a check that does not need all steps. */
+  after: Map<number, readonly SpecState[]> | undefined;
+  /** Whether it satisfies the state constraints, once a check has found that out. */
   isWithin?: boolean | undefined;
   /** The next node with the same `fpA`. */
   readonly other: SpecNode | undefined;
@@ -48,6 +50,7 @@ export class SpecGraph {
       fpA,
       fpB,
       steps: undefined,
+      after: undefined,
       isWithin: undefined,
       other: this.nodes.get(fpA),
     };

@@ -10,6 +10,7 @@
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { attempt, getOrCompute, listOf } from '../../support/index.ts';
+import { type Caveat, limits } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import { type Label, type Labels, STUTTER } from './labels.ts';
@@ -44,7 +45,7 @@ type Told<S, A> = {
 };
 
 interface Calling<S, A> extends Labels {
-  readonly isInferred: boolean;
+  readonly traits: { readonly listsActions: boolean };
   witnesses(): Witnesses;
   callOf(successor: CodeSuccessor<S, A>): A | undefined;
 }
@@ -54,9 +55,9 @@ const SAMPLE = 32;
 
 export class ToldChoices<S, A extends Tagged> {
   /** Set for Lockstep's own protocols, whose many models would take a quarter longer. */
-  isSample = false;
+  private isSample = false;
   /** True once a call has named a choice. */
-  hasMatched = false;
+  private hasMatched = false;
   private readonly labels: Calling<S, A>;
   private readonly accepted: ReadonlySet<string>;
   /** For each type of action whose results could not be told apart, the reason. */
@@ -68,12 +69,21 @@ export class ToldChoices<S, A extends Tagged> {
     this.accepted = new Set(accepted);
   }
 
-  unchecked(): readonly Unchecked[] {
-    return [...this.unmatched].map(([name, reason]) => ({
-      of: 'unmatched',
-      name,
-      text: `that each call of ${name} gives the result of its own choice${reason}`,
-    }));
+  /** From now on, matches the choices in only a sample of the states. */
+  sample(): void {
+    this.isSample = true;
+  }
+
+  caveats(): readonly Caveat[] {
+    const gaps = [...this.unmatched].map(
+      ([name, reason]): Unchecked => ({
+        of: 'unmatched',
+        name,
+        text: `that each call of ${name} gives the result of its own choice${reason}`,
+      }),
+    );
+    const sampled = 'each call was matched with its own choice only in a sample of the states';
+    return [...gaps, ...limits('weakness', this.isSample && this.hasMatched && sampled)];
   }
 
   /**
@@ -128,7 +138,11 @@ export class ToldChoices<S, A extends Tagged> {
     if (isScalar && matchedIn === successors) return true;
 
     // A step with a single result has nothing to swap, but its event may still be the wrong one.
-    if (results.length > 1 || matchedIn !== undefined || (isScalar && this.labels.isInferred))
+    if (
+      results.length > 1 ||
+      matchedIn !== undefined ||
+      (isScalar && !this.labels.traits.listsActions)
+    )
       this.unmatched.set(action.type, otherForm(told));
     return false;
   }

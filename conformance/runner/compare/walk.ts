@@ -3,19 +3,17 @@
  * compared in full.
  */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Program, Random, Visited } from '../../checker/index.ts';
-import type { Binding } from './binding.ts';
+import { Random, Visited } from '../../checker/index.ts';
 import type { Coroutine } from './coroutine.ts';
 import { divergenceAfter } from './divergence.ts';
 import type { LockstepOptions, OnPair } from './exhaustive.ts';
 import type { Divergence } from './findings.ts';
 import { initialPairs } from './initial.ts';
 import { STUTTER } from './labels.ts';
-import { pairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair } from './paired-states.ts';
 import { pairA, pairB } from './reached.ts';
 import { type LockstepResult, Tally } from './result.ts';
-import { sidesOf } from './sides.ts';
+import type { Sides } from './sides.ts';
 import { Swarm } from './swarm.ts';
 
 /** Progress is reported after this many steps. */
@@ -38,16 +36,14 @@ export interface WalkOptions
  * @throws LayoutMismatch (see `withProgram`), TlaError
  */
 export function* walksWaiting<S, A extends Tagged>(
-  program: Program,
-  binding: Binding<S, A>,
+  sides: Sides<S, A>,
   options: WalkOptions,
   onPair?: OnPair<S, A>,
 ): Coroutine<LockstepResult> {
   const { rare = [], onProgress, onWarning } = options;
-  const sides = sidesOf(program, binding);
-  if (options.isShipped === true) sides.sampleChoices();
+  if (options.isShipped === true) sides.told?.sample();
   const tally = new Tally(sides);
-  const comparison = pairCheck(sides);
+  const comparison = sides.pairCheck();
   const visited = new Visited();
   let depth = 0;
   let steps = 0;
@@ -56,7 +52,8 @@ export function* walksWaiting<S, A extends Tagged>(
   const shortfall = divergence === undefined ? tally.shortfall() : undefined;
   const unknown = rare.find(
     (name) =>
-      !sides.actionTypes.includes(name) && !program.instances.some((one) => one.name === name),
+      !sides.actionTypes.includes(name) &&
+      !sides.program.instances.some((one) => one.name === name),
   );
   if (unknown !== undefined && divergence === undefined)
     onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
@@ -73,7 +70,7 @@ export function* walksWaiting<S, A extends Tagged>(
   });
 
   function* walkAll(): Coroutine<Divergence | undefined> {
-    if (sides.running !== undefined) yield* sides.running.prepare([]);
+    yield* sides.prepare([]);
     const initial = initialPairs(sides);
     if ('divergence' in initial) return initial.divergence;
     for (let n = 0; n < options.walks; n++) {
@@ -94,7 +91,7 @@ export function* walksWaiting<S, A extends Tagged>(
     ) {
       path.push(at);
       depth = Math.max(depth, path.length);
-      if (sides.running?.isPrepared(at.state) === false) yield* sides.running.prepare([at.state]);
+      if (!sides.isPrepared(at.state)) yield* sides.prepare([at.state]);
       if (!comparison.compare(at)) return divergenceAfter(sides, at, path, comparison);
       count(at);
       onPair?.(at, () => [...path], {

@@ -1,10 +1,10 @@
 /**
- * `pureBinding`, which binds reducers in plain JavaScript values. It is a front end to the runner
- * of `anyBinding`, with sides that find the specification's steps for each event.
+ * `pureBinding`, which binds reducers in plain JavaScript values. Its sides find the
+ * specification's steps for each event.
  * See docs/design/runner.md.
  */
 import type { Program } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding } from '../compare/binding.ts';
+import { type AnyBinding, erased } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import type { Fields } from '../compare/json-fields.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
@@ -18,7 +18,6 @@ import {
   oneOf,
   say,
 } from '../compare/options.ts';
-import { codeOf } from '../compare/sides.ts';
 import type { Spec, SpecTypes } from '../compare/spec-types.ts';
 import { Cluster } from './cluster.ts';
 import { NETWORK_KINDS } from './network.ts';
@@ -66,19 +65,18 @@ export function pureBinding(...given: readonly [object, object?]): AnyBinding {
   const systemOf = (setting: Setting): System =>
     'roles' in options ? new Cluster(options, setting) : new Reducer(options, setting);
 
-  return anyBinding<unknown, Input>({
+  const relation = options.relation ?? 'refines';
+
+  return erased<unknown, Input, string>({
     ...parts,
-    relation: options.relation ?? 'refines',
-    code(constant, program) {
-      if (program === undefined) throw new Error('The code of a pure binding needs the program');
-      return systemOf(settingOf(program, constant));
-    },
-    refinement: () => ({ variables: {}, actions: {} }),
-    sides(program, binding, code = codeOf(program, binding)) {
+    relation,
+    pureCode: (program, constant) => systemOf(settingOf(program, constant)),
+    sides(program, code = systemOf(settingOf(program))) {
       const setting = settingOf(program);
       // A caller may wrap the code, for example to start it in another state.
       const system = code instanceof Cluster || code instanceof Reducer ? code : systemOf(setting);
-      return new InferringSides(binding, setting, system, options.omit ?? [], code);
+      const binding = { ...parts, relation, omit: options.omit ?? [] };
+      return new InferringSides(binding, setting, system, code);
     },
   });
 }

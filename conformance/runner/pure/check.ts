@@ -59,7 +59,7 @@ export class InferringCheck extends PairCheck<unknown, Input> {
       const name = this.sides.nameOf(label);
       if (changes.get(name) !== true) changes.set(name, !isSameState(to, pair));
     }
-    if (isStepLeft) this.findOmissions(this.omissions, pair, focus);
+    if (isStepLeft) this.omissions.addTo(this, pair, focus);
     this.checkOwnEvents(pair, refused, taken, focus === undefined ? this.sides.offers : undefined);
   }
 

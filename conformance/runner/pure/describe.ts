@@ -1,12 +1,12 @@
 /** Reports a difference of a pure binding in the user's terms: the node, the event and the step. */
 
 import { typedAs } from '../compare/cast.ts';
-import { actionLocation } from '../compare/divergence.ts';
 import type { Described } from '../compare/findings.ts';
 import { STUTTER } from '../compare/labels.ts';
+import type { Mismatch } from '../compare/mismatch.ts';
 import type { Pair } from '../compare/paired-states.ts';
-import type { Mismatch } from '../compare/sides.ts';
 import type { SpecEdge } from '../compare/spec-graph.ts';
+import { actionLocation } from '../compare/step-report.ts';
 import { stateDifferences } from '../report/diff.ts';
 import type { Explanation } from './explainer.ts';
 import { likeliestEvent, likeliestSteps } from './guesses.ts';

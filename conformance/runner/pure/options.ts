@@ -1,7 +1,8 @@
 /** The options of `pureBinding`. */
-import type { Relation } from '../compare/binding.ts';
+
 import type { Fields } from '../compare/json-fields.ts';
 import type { BindingOptions } from '../compare/options.ts';
+import type { Relation } from '../compare/sides.ts';
 import type { NetworkKind } from './network.ts';
 import type { Owner, Step } from './system.ts';
 

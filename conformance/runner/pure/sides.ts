@@ -8,20 +8,33 @@
  * Tests: test/conformance/runner/pure/inference.test.ts.
  */
 import type { Model as CodeModel } from '../../../src/core/index.ts';
-import { initialStatesOf, LayoutMismatch, TlaError } from '../../checker/index.ts';
+import {
+  type ActionLabel,
+  initialStatesOf,
+  LayoutMismatch,
+  TlaError,
+} from '../../checker/index.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { PartCombiner, PartValue } from '../compare/abstraction.ts';
-import { type Binding, isNotWritten } from '../compare/binding.ts';
+import { type AnyBinding, isNotWritten } from '../compare/binding.ts';
 import { type TlaValue, tlaValue, typedAs } from '../compare/cast.ts';
-import { type CodeKey, mix } from '../compare/code-hash.ts';
+import { Choices } from '../compare/choices.ts';
+import { CodeHash, type CodeKey, mix } from '../compare/code-hash.ts';
 import { isSameState } from '../compare/collector.ts';
-import type { Described, InferredSummary } from '../compare/findings.ts';
+import { type Coroutine, done } from '../compare/coroutine.ts';
+import { Departures } from '../compare/departures.ts';
+import type { Described, InferredSummary, PathStep } from '../compare/findings.ts';
 import { type Label, NO_SUCH_STEP, STUTTER } from '../compare/labels.ts';
 import type { Misfit } from '../compare/misfit.ts';
+import type { Mismatch } from '../compare/mismatch.ts';
 import type { PairCheck } from '../compare/pair.ts';
 import { CodeSuccessor, Pair } from '../compare/paired-states.ts';
-import { type Mismatch, Sides } from '../compare/sides.ts';
+import { Purity } from '../compare/purity.ts';
+import type { Dispute, Relation, Traits } from '../compare/sides.ts';
 import type { SpecEdge, SpecNode } from '../compare/spec-graph.ts';
+import { SpecSteps } from '../compare/spec-steps.ts';
+import { ifInputReturned, isOfOneStep, stepReport } from '../compare/step-report.ts';
+import { ToldChoices } from '../compare/told-choices.ts';
 import { type Caveat, limits, unread } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { Actions } from './actions.ts';
@@ -50,6 +63,9 @@ const WHOLE: PartCombiner = {
 
 const UNEXPLAINED: Label = { label: NO_SUCH_STEP, text: '', steps: [] };
 
+const IF_THROWN =
+  'if the code refuses an event by throwing, let the binding catch that and return undefined';
+
 /** A state that no step has led to is read with what this many steps of the specification show. */
 const SAMPLE = 1000;
 const CACHE_SIZE = 1 << 16;
@@ -66,7 +82,21 @@ interface Call {
   readonly meaning: Meaning;
 }
 
-export class InferringSides extends Sides<unknown, Input> implements Inferring {
+interface InferredBinding extends Pick<AnyBinding, 'protocol' | 'accept'> {
+  readonly relation: Relation;
+  readonly omit: readonly string[];
+}
+
+export class InferringSides extends SpecSteps implements Inferring {
+  readonly relation: Relation;
+  readonly traits: Traits;
+  readonly code: CodeModel<unknown, Input>;
+  readonly hash: CodeHash = new CodeHash();
+  readonly purity: Purity<unknown, Input>;
+  readonly unwritten: Set<string> = new Set();
+  readonly departures: Departures;
+  readonly choices: Choices;
+  readonly told: ToldChoices<unknown, Input>;
   readonly explainer: Explainer;
   readonly meanings: Meanings;
   readonly patterns: Patterns;
@@ -88,16 +118,31 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
 
   /** @param code `system`, or a wrapper around it */
   constructor(
-    binding: Binding<unknown, Input>,
+    binding: InferredBinding,
     setting: Setting,
     system: System,
-    omit: readonly string[],
     code: CodeModel<unknown, Input>,
   ) {
-    super(setting.program, binding, code, setting.labels);
+    super(setting.program, setting.labels);
+    this.relation = binding.relation;
+    this.traits = {
+      hasOpaqueStates: false,
+      hasPlainActions: false,
+      listsActions: false,
+      omitsIdleSteps: true,
+      mayHideCounters: true,
+      mayChoose: true,
+      mayChooseStart: binding.relation === 'refines',
+      countsActions: false,
+    };
+    this.code = code;
+    this.purity = new Purity(binding.protocol, code, this.hash, 'step');
+    this.departures = new Departures(binding.accept);
+    this.choices = new Choices(setting.program);
+    this.told = new ToldChoices(this, binding.accept?.unmatched);
     this.setting = setting;
     this.system = system;
-    this.plain = new Variables(setting, system, omit);
+    this.plain = new Variables(setting, system, binding.omit);
     const { heap } = setting.program.model;
     const actions = new Actions(this, this.witnesses);
     this.patterns = new Patterns(this, actions);
@@ -110,29 +155,36 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     this.experience = new Experience(this, setting.handled);
   }
 
-  override get actionTypes(): readonly string[] {
-    // The constructor of `Sides` asks before there is any experience.
-    return [...(this.experience?.types ?? [])];
+  get actionTypes(): readonly string[] {
+    return [...this.experience.types];
   }
 
-  override ownCheck(): PairCheck<unknown, Input> {
+  prepare(): Coroutine<void> {
+    return done();
+  }
+
+  isPrepared(): boolean {
+    return true;
+  }
+
+  pairCheck(): PairCheck<unknown, Input> {
     return new InferringCheck(this);
   }
 
-  override doubts(): readonly Misfit[] {
+  aliasesOf(label: number): readonly ActionLabel[] {
+    return this.callersOf(label);
+  }
+
+  doubts(): readonly Misfit[] {
     return [];
   }
 
-  override tryVariables(): string {
+  tryVariables(): string {
     return '';
   }
 
-  override refuseClaims(from: Pair<unknown>): void {
-    this.purity.verify(from);
-  }
-
   /** Unless an event means exactly one step, it has no label until it has been taken. */
-  override labelFor(input: Input, from: unknown): Label {
+  labelFor(input: Input, from: unknown): Label {
     const { patterns } = this.meanings.of(input[FACTS], from);
     const [pattern] = patterns;
     const isOne = patterns.length === 1 && pattern?.labels.length === 1 && !pattern.action?.isInner;
@@ -140,7 +192,7 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
   }
 
   /** An event that says no more than its step is written like it. */
-  override actionText(input: Input): string {
+  actionText(input: Input): string {
     const facts = input[FACTS];
     const { node, event, text } = facts;
     if (node !== undefined || !isObject(event) || readsState(facts)) return text();
@@ -152,7 +204,7 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
   }
 
   /** The calls whose choices the explainer has not matched. */
-  override callOf(successor: CodeSuccessor<unknown, Input>): Input | undefined {
+  callOf(successor: CodeSuccessor<unknown, Input>): Input | undefined {
     const { meaning, claim } = typedAs<Taken>(successor);
     const { call, patterns, isOwn } = meaning;
     const isMatched =
@@ -161,7 +213,7 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     return isMatched ? undefined : typedAs(call);
   }
 
-  override unchecked(): readonly Unchecked[] {
+  private unchecked(): readonly Unchecked[] {
     const { followers, asked, ambiguities, idle } = this.experience;
     // A search may meet an action's own event only after the last step that it follows.
     for (const name of followers) if (asked.has(name)) this.departures.note('unasked', name);
@@ -170,44 +222,46 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
       const text = `that the code takes ${name}, because it has always ignored the event ${kind}`;
       return isAlwaysIgnored(facts) ? { of: 'declined', name, text } : [];
     });
-    return [
-      ...this.unmapped.gaps(),
-      ...unsent,
-      ...(this.offers?.gaps() ?? []),
-      ...super.unchecked(),
-    ];
+    return [...this.unmapped.gaps(), ...unsent, ...(this.offers?.gaps() ?? [])];
   }
 
-  override caveats(): readonly Caveat[] {
+  caveats(): readonly Caveat[] {
     const guess =
       'a message that `steps` does not name may stand for any step that fits its result';
     return [
-      ...super.caveats(),
+      ...this.unchecked(),
+      ...this.told.caveats(),
+      ...this.departures.unchecked(),
       ...limits('assumption', this.experience.isGuessed && guess),
       ...unread(this.plain.omit),
     ];
   }
 
-  override inferred(): InferredSummary {
+  inferred(): InferredSummary {
     const { taken, isOneToOne } = this.experience;
     const hasDeparted = this.departures.unchecked().length > 0;
     return { taken, isOneToOne: isOneToOne && !hasDeparted };
   }
 
-  override described(
-    from: Pair<unknown>,
-    m: Mismatch<unknown, Input>,
-    before: Pair<unknown> | undefined,
-  ): Described | undefined {
-    return describeMismatch(this, from, m, before);
+  describe({ action, label, claim }: CodeSuccessor<unknown, Input>): Pick<PathStep, 'label'> {
+    // With one step for each event, the step says enough.
+    if (this.relation === 'identical' && label >= 0) return { label: claim.text };
+    const text = this.actionText(action);
+    return { label: label === STUTTER || text === claim.text ? text : `${text} = ${claim.text}` };
   }
 
-  override abstract(state: unknown): readonly TlaValue[] {
+  explain(dispute: Dispute<unknown, Input>, m: Mismatch<unknown, Input>): Described {
+    const { pair, before } = dispute;
+    this.purity.verify(pair);
+    if (!isOfOneStep(m)) throw new Error(`internal: a pure binding has no mismatch ${m.kind}`);
+    const report = describeMismatch(this, pair, m, before) ?? stepReport(this, dispute, m);
+    const advice = m.kind === 'code-failed' ? [IF_THROWN] : ifInputReturned(pair, m);
+    const notes = [...(report.notes ?? []), ...advice];
+    return { ...report, ...(notes.length > 0 && { notes }) };
+  }
+
+  abstract(state: unknown): readonly TlaValue[] {
     return this.pair(state).values;
-  }
-
-  override specState(state: unknown): Pair<unknown> {
-    return this.pair(state);
   }
 
   private readonly starts: () => readonly SpecNode[] = once(() =>
@@ -226,7 +280,7 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
   });
 
   /** @throws TlaError if a variable is omitted, and no known state supplies it */
-  override pair(state: unknown): Pair<unknown> {
+  pair(state: unknown): Pair<unknown> {
     const key = this.hash.of(state);
     const known = this.latest.find((one) => isSameKey(one, key));
     if (known !== undefined) return new Pair(WHOLE, state, known.parts, key);
@@ -268,7 +322,7 @@ export class InferringSides extends Sides<unknown, Input> implements Inferring {
     );
   }
 
-  override codeSuccessors(
+  codeSuccessors(
     from: Pair<unknown>,
     out: CodeSuccessor<unknown, Input>[],
     mismatches: Mismatch<unknown, Input>[],

@@ -14,13 +14,12 @@ import {
 import { getOrCompute, groupBy } from '../../support/index.ts';
 import { writeItfTrace } from '../../traces/index.ts';
 import { wayWithin } from '../check/inner-steps.ts';
-import type { Binding } from '../compare/binding.ts';
+import type { OpenBinding } from '../compare/binding.ts';
 import { satisfiesConstraints } from '../compare/collector.ts';
 import { initialPairs } from '../compare/initial.ts';
-import { pairCheck } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
-import { sidesOf } from '../compare/sides.ts';
+import { sidesOf } from '../kinds.ts';
 
 /** The last state of a behaviour. */
 export interface Reached {
@@ -79,10 +78,10 @@ const CACHED_STATES = 1 << 12;
 /** @returns undefined if the initial states differ, which any trace shows */
 export function ofCode(
   program: Program,
-  binding: Binding<unknown, Tagged>,
+  binding: OpenBinding<unknown, Tagged>,
 ): Behaviours | undefined {
   const sides = sidesOf(program, binding);
-  const check = pairCheck(sides);
+  const check = sides.pairCheck();
   const initial = initialPairs(sides);
   if (!('pairs' in initial)) return undefined;
 

@@ -25,8 +25,9 @@ import { configsIn, moduleReader } from '../../engines/index-node.ts';
 import { attempt, getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { isLive } from '../adapters/binding/binding.ts';
-import { titleOf } from '../compare/binding.ts';
+import { isDeclared, titleOf } from '../compare/binding.ts';
 import { constantReader, type Plain } from '../compare/tla.ts';
+import { codeOf } from '../kinds.ts';
 import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
 import { unusedParts } from '../project/keywords.ts';
 import {
@@ -192,10 +193,10 @@ export class Configs {
       return constantReader(base)(name);
     };
     first.binding.open((binding) => {
-      if (binding.sides === undefined) return void binding.code(constant);
+      if (isDeclared(binding)) return void binding.code(constant);
       // A pure binding reads a definition only when it needs the value.
       withProgram(withoutProperties(base), (program) => {
-        const code = binding.code(constant, program);
+        const code = codeOf(program, binding, constant);
         attempt(() => code.init().map((state) => [...code.actions(state)]));
       });
     });

@@ -11,7 +11,7 @@ import { delivery, type Message, type NodeState } from '../adapters/model/graph.
 import type { LiveModel } from '../adapters/model/model.ts';
 import { NO_STEPS, type Run, type State, type Step } from '../adapters/model/steps.ts';
 import { keyOf } from '../adapters/sequences/state-graph.ts';
-import type { SpecStep } from '../compare/binding.ts';
+import type { SpecStep } from '../compare/refinement.ts';
 import type { StepAhead } from './index.ts';
 
 /** An action that is possible in the state of a node. */

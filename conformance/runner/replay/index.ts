@@ -9,8 +9,6 @@ import {
   type ActionLabel,
   type Heap,
   initialStatesOf,
-  labelsOfInstance,
-  type Program,
   successorsOf,
   usageError,
 } from '../../checker/index.ts';
@@ -18,17 +16,16 @@ import { getOrCompute, once, stopwatch, sumOf, uniqueBy } from '../../support/in
 import type { ItfAction, Notation, RecordedTrace } from '../../traces/index.ts';
 import { stepsWithin } from '../check/inner-steps.ts';
 import { callText } from '../compare/action-text.ts';
-import type { Binding } from '../compare/binding.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import { divergenceOf, pathStep } from '../compare/divergence.ts';
 import type { Divergence, PathStep } from '../compare/findings.ts';
 import { type Initial, initialPairs } from '../compare/initial.ts';
 import { STUTTER } from '../compare/labels.ts';
-import { type PairCheck, pairCheck } from '../compare/pair.ts';
+import type { PairCheck } from '../compare/pair.ts';
 import type { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { pairKey } from '../compare/reached.ts';
 import type { LockstepResult } from '../compare/result.ts';
-import { type Sides, sidesOf } from '../compare/sides.ts';
+import type { Sides } from '../compare/sides.ts';
 import { type Caveat, isGapOf } from '../notes/caveats.ts';
 import { stateDifferences } from '../report/diff.ts';
 
@@ -167,10 +164,10 @@ export class Replayer<S, A extends Tagged> {
   private readonly names: readonly string[];
 
   /** @throws LayoutMismatch (see `withProgram`), TlaError */
-  constructor(program: Program, binding: Binding<S, A>) {
-    this.sides = sidesOf(program, binding);
-    this.check = pairCheck(this.sides);
-    this.names = countsActions(this.sides)
+  constructor(sides: Sides<S, A>) {
+    this.sides = sides;
+    this.check = this.sides.pairCheck();
+    this.names = sides.traits.countsActions
       ? this.sides.actionTypes
       : this.sides.named.map(({ name }) => name);
   }
@@ -182,7 +179,7 @@ export class Replayer<S, A extends Tagged> {
   ): Coroutine<ReplayResult> {
     const { sides } = this;
     const seconds = stopwatch();
-    if (sides.running !== undefined) yield* sides.running.prepare([]);
+    yield* sides.prepare([]);
     this.initial ??= initialPairs(sides);
     const { initial } = this;
     const taken = new Map<string, number>(this.names.map((name) => [name, 0]));
@@ -414,7 +411,7 @@ class Replay<S, A extends Tagged> {
     if (candidates.length > 0) return { candidates };
     const failure = this.failure(target, this.nearest(initial, target));
     if (
-      this.mayChoose() &&
+      this.sides.traits.mayChoose &&
       initialStatesOf(this.sides.program).some((values) => this.isAt({ values }, target))
     )
       return {
@@ -444,12 +441,13 @@ class Replay<S, A extends Tagged> {
     // Code may also skip a step that changes nothing.
     const same = reached.filter(({ pair }) => this.isAt(pair, target));
     // The trace of a race may consist of hidden steps only.
-    if (wanted.length > 0 || isLeaping || (this.sides.running !== undefined && same.length > 1))
+    if (wanted.length > 0 || isLeaping || (this.sides.traits.hasOpaqueStates && same.length > 1))
       this.steps += 1;
     const mayStay =
       this.actionOf(target) === undefined ||
       (same.length > 0 && wanted.length === 0 && this.allowed(target) !== undefined);
-    const idle = mayStay && this.sides.isInferred ? this.actionOf(target)?.name : undefined;
+    const idle =
+      mayStay && this.sides.traits.omitsIdleSteps ? this.actionOf(target)?.name : undefined;
     if (idle !== undefined) this.taken.set(idle, (this.taken.get(idle) ?? 0) + 1);
     if (idle !== undefined && !isLeaping) this.steps += 1;
 
@@ -515,8 +513,8 @@ class Replay<S, A extends Tagged> {
             `more than ${limit} states of the code match one state of the trace`,
           ),
         };
-      if (sides.running?.isPrepared(one.pair.state) === false)
-        yield* sides.running.prepare(reached.slice(i, i + BATCH).map(({ pair }) => pair.state));
+      if (!sides.isPrepared(one.pair.state))
+        yield* sides.prepare(reached.slice(i, i + BATCH).map(({ pair }) => pair.state));
       const found = replayer.successors(one.pair, shortcuts === undefined);
       if (found === undefined) {
         const { mismatches, successors: taken } = replayer.check;
@@ -556,19 +554,14 @@ class Replay<S, A extends Tagged> {
     );
   }
 
-  /** True if the code may leave out steps of the specification without a divergence. */
-  private mayChoose(): boolean {
-    const { running, relation, isInferred } = this.sides;
-    return running !== undefined || relation === 'refines' || isInferred;
-  }
-
   /**
    * Returns the label of a step to the trace's next state that the specification allows and the
    * code may leave out.
    */
   private allowed(target: Target): number | undefined {
     const { at } = this;
-    const [step] = at !== undefined && this.mayChoose() ? this.stepsAhead(at.pair, target) : [];
+    const [step] =
+      at !== undefined && this.sides.traits.mayChoose ? this.stepsAhead(at.pair, target) : [];
     return step && this.labelOfStep(step);
   }
 
@@ -604,13 +597,7 @@ class Replay<S, A extends Tagged> {
       (parameters.length === 0 ||
         (parameters.length === own.parameters.length &&
           own.parameters.every((p, i) => notation.matches(parameters[i] ?? -1, p.value))));
-    if (sides.running === undefined && !sides.isInferred) return isNamed(sides.action(label));
-    // The binding and the trace may name the same step after different definitions.
-    return sides
-      .instancesOf(label)
-      .flatMap((i) => sides.program.instances[i] ?? [])
-      .flatMap(labelsOfInstance)
-      .some(isNamed);
+    return sides.aliasesOf(label).some(isNamed);
   }
 
   /** Returns the label of the step that the trace intends, whether or not it is enabled. */
@@ -764,22 +751,10 @@ function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[]
   return uniqueBy(all, ({ pair }) => pairKey(pair));
 }
 
-/**
- * True if steps are counted under the names of the code's actions, and not under the
- * specification's names.
- */
-function countsActions<S, A extends Tagged>({
-  relation,
-  running,
-  isInferred,
-}: Sides<S, A>): boolean {
-  return relation === 'refines' && running === undefined && !isInferred;
-}
-
 /** Returns the names under which a step is counted. */
 function namesOf<S, A extends Tagged>(
   sides: Sides<S, A>,
   c: CodeSuccessor<S, A>,
 ): readonly string[] {
-  return countsActions(sides) ? [c.action.type] : c.claim.steps.map(({ name }) => name);
+  return sides.traits.countsActions ? [c.action.type] : c.claim.steps.map(({ name }) => name);
 }

@@ -5,7 +5,7 @@
  */
 
 import { uniqueBy } from '../../support/index.ts';
-import { type LiveBinding, startedBinding } from '../adapters/binding/binding.ts';
+import type { LiveBinding } from '../adapters/binding/binding.ts';
 import { uncalledActions } from '../adapters/check/uncalled.ts';
 import { confirm, unconfirmed } from '../adapters/confirm/confirm.ts';
 import type { Driver } from '../adapters/contract/contract.ts';
@@ -17,6 +17,7 @@ import {
   type TriedOnNode,
 } from '../adapters/model/model.ts';
 import { IN_A_RACE } from '../adapters/model/race-report.ts';
+import { StatefulSides } from '../adapters/model/sides.ts';
 import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
 import { withCaveats } from '../compare/result.ts';
@@ -164,7 +165,9 @@ export class LiveReplayer {
   private *divergenceIn(alone: Started, trace: NamedTrace): Coroutine<ReplayResult | undefined> {
     const { model } = alone;
     // This program does not count the coverage of guards a second time.
-    const replayer = new Replayer(model.steps.program, startedBinding(this.binding, model));
+    const replayer = new Replayer(
+      new StatefulSides(model.steps.program, this.binding.protocol, model),
+    );
     const result = yield* replayed({ ...alone, replayer }, trace, {
       ...EXACTLY,
       shortcuts: { select: (all) => all.filter((s) => model.isVisited(s)) },
@@ -255,7 +258,11 @@ export class LiveReplayer {
     const model = new LiveModel(program, { ...binding.live, driver }, { root, ...options });
     if (this.driver === undefined) throw new Error('internal: the model has made no driver');
     const probes: Probes = new Probes(this.driver, model, this.earlier);
-    return { model, replayer: new Replayer(program, startedBinding(binding, model)), probes };
+    return {
+      model,
+      replayer: new Replayer(new StatefulSides(program, binding.protocol, model)),
+      probes,
+    };
   }
 }
 

@@ -33,6 +33,7 @@ import { labelsFor } from '../adapters/model/model.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { finished } from '../compare/coroutine.ts';
+import { sidesOf } from '../kinds.ts';
 import type { Selected } from '../project/catalogue.ts';
 import { type Behaviours, ofCode, ofSpecification } from './behaviours.ts';
 import { type Fit, follow } from './follow.ts';
@@ -119,7 +120,8 @@ export class ReplayModel {
     this.compared = coverage === false ? this.program : once(() => plainProgram(model, coverage));
     this.replayer = once(() =>
       selected.binding.open(
-        (binding): Pick<Replayer<unknown, Tagged>, 'run'> => new Replayer(this.compared(), binding),
+        (binding): Pick<Replayer<unknown, Tagged>, 'run'> =>
+          new Replayer(sidesOf(this.compared(), binding)),
       ),
     );
     const { heap, modelValues, module } = model;

@@ -9,6 +9,7 @@ import { summarized } from '../adapters/check/summary.ts';
 import { type Action, isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import type { Edge } from '../adapters/model/graph.ts';
 import { LiveModel } from '../adapters/model/model.ts';
+import { StatefulSides } from '../adapters/model/sides.ts';
 import { repeatRaces } from '../adapters/sequences/repeat.ts';
 import { SequenceStage, type StageOptions } from '../adapters/sequences/stage.ts';
 import { Inspection } from '../check/inspection.ts';
@@ -49,7 +50,8 @@ export function* runSequences(
         properties: true,
         audit: undefined,
       });
-      const found = yield* lockstepWaiting(program, started, {}, (pair, path, around) =>
+      const sides = new StatefulSides(program, binding.protocol, started);
+      const found = yield* lockstepWaiting(sides, {}, (pair, path, around) =>
         inspection.visit({ pair, path, ...around }),
       );
       return inspection.judged(found);

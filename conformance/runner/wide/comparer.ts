@@ -1,16 +1,18 @@
 /** Compares the sides in single states, and keeps the counts of a property-based test. */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { type Program, TlaError, usageError } from '../../checker/index.ts';
-import type { Binding } from '../compare/binding.ts';
+import type { OpenBinding } from '../compare/binding.ts';
 import { satisfiesConstraints } from '../compare/collector.ts';
 import { divergenceAfter } from '../compare/divergence.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
 import type { Divergence } from '../compare/findings.ts';
 import { BindingError } from '../compare/misfit.ts';
-import { type Focus, type PairCheck, pairCheck } from '../compare/pair.ts';
+import { actionOf } from '../compare/mismatch.ts';
+import type { Focus, PairCheck } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';
 import { Tally } from '../compare/result.ts';
-import { actionOf, codeOf, type Sides, sidesOf } from '../compare/sides.ts';
+import type { Sides } from '../compare/sides.ts';
+import { codeOf, sidesOf } from '../kinds.ts';
 import { ActionInfos } from './action-info.ts';
 import { Focuses } from './focus.ts';
 import type { Run } from './long-walk.ts';
@@ -48,7 +50,7 @@ export class Comparer<S, A extends Tagged> {
 
   constructor(
     program: Program,
-    binding: Binding<S, A>,
+    binding: OpenBinding<S, A>,
     onProgress: LockstepOptions['onProgress'],
     onPair: OnPair<S, A> | undefined,
   ) {
@@ -62,7 +64,7 @@ export class Comparer<S, A extends Tagged> {
       next: (state, action) => this.code.next(state, action),
     };
     this.sides = sidesOf(program, binding, replaceable);
-    this.comparison = pairCheck(this.sides);
+    this.comparison = this.sides.pairCheck();
     this.tally = new Tally(this.sides);
     this.focuses = new Focuses(this.sides, this.infos);
     this.sizes = new Sizes(program.model);

@@ -18,7 +18,7 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';
 import { counted } from '../../support/index.ts';
-import type { Binding } from '../compare/binding.ts';
+import type { OpenBinding } from '../compare/binding.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
 import type { Divergence } from '../compare/findings.ts';
 import { initialPairs } from '../compare/initial.ts';
@@ -83,7 +83,7 @@ export interface WideOptions<S, A>
 /** The result is never complete. The program must have the plain layout. @throws TlaError */
 export function testWide<S, A extends Tagged>(
   program: Program,
-  binding: Binding<S, A>,
+  binding: OpenBinding<S, A>,
   options: WideOptions<S, A>,
   onPair?: OnPair<S, A>,
 ): Promise<LockstepResult> {
@@ -95,7 +95,7 @@ export function testWide<S, A extends Tagged>(
 }
 
 class WideTest<S, A extends Tagged> {
-  private readonly binding: Binding<S, A>;
+  private readonly binding: OpenBinding<S, A>;
   private readonly options: WideOptions<S, A>;
   private readonly comparer: Comparer<S, A>;
   private readonly unusual: Unusual;
@@ -106,7 +106,7 @@ class WideTest<S, A extends Tagged> {
   /** How `isPossible` has judged the states after generated ones. */
   private readonly followUpStates = { possible: 0, impossible: 0 };
 
-  constructor(binding: Binding<S, A>, options: WideOptions<S, A>, comparer: Comparer<S, A>) {
+  constructor(binding: OpenBinding<S, A>, options: WideOptions<S, A>, comparer: Comparer<S, A>) {
     this.binding = binding;
     this.options = options;
     this.comparer = comparer;
@@ -114,7 +114,7 @@ class WideTest<S, A extends Tagged> {
     if (options.isShipped !== true) return;
     // Hashing a large state again after a step is costly.
     comparer.sides.purity.trust();
-    comparer.sides.sampleChoices();
+    comparer.sides.told?.sample();
   }
 
   async run(): Promise<LockstepResult> {

@@ -6,7 +6,6 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, GuardCounter, type Model } from '../../checker/index.ts';
 import {
-  type Binding,
   type Changes,
   changesOf,
   codePlace,
@@ -14,6 +13,7 @@ import {
   failureText,
   type Guard,
   guardText,
+  type OpenBinding,
   type ReplayFailure,
   reportModel,
   type StateValues,
@@ -321,7 +321,7 @@ function inCode(
   enabled = false,
 ): { readonly place: string | undefined; readonly guard?: Guard | undefined } {
   return on.about.selected.binding.open(
-    <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
+    <S, A extends Tagged, V extends string>(binding: OpenBinding<S, A, V>) => {
       const read = sourceReader(catalogue);
       const shown = (place: string): string =>
         place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd);
@@ -337,7 +337,7 @@ function inCode(
       );
       const type = actions[0]?.type ?? sides.actionTypes.find((one) => one === name);
       // The report's list of changes names the event that takes an enabled step.
-      if (actions.length === 0 && sides.isInferred)
+      if (actions.length === 0 && !sides.traits.listsActions)
         return { place: enabled ? undefined : 'no event takes this step in this state' };
       if (type === undefined)
         return { place: 'the binding maps no action of the code to this step in this state' };

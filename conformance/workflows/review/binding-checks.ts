@@ -1,5 +1,5 @@
 /** Compares what the bindings of two versions check, beyond the formulas of their models. */
-import { callText, constantReader, createTla } from '../../runner/index.ts';
+import { callText, constantReader, createTla, isDeclared } from '../../runner/index.ts';
 import { isLive } from '../../runner/index-node.ts';
 import { uniqueBy } from '../../support/index.ts';
 import type { Bound } from './bounds-node.ts';
@@ -33,8 +33,8 @@ function callsIn({ model, program }: Bound): readonly Call[] {
 }
 
 function checksIn({ binding, model }: Bound): readonly string[] {
-  if (isLive(binding)) return [];
   return binding.open((typed) => {
+    if (!isDeclared(typed)) return [];
     const refinement = typed.refinement(createTla(model.heap), constantReader(model));
     return [
       ...Object.keys(refinement.properties ?? {}).map((name) => `properties.${name}`),

@@ -21,6 +21,7 @@ import {
   finished,
   type Keyed,
   LiveModel,
+  StatefulSides,
   sidesOf,
   titleOf,
   tlaValue,
@@ -35,7 +36,6 @@ import {
   NO_PROPERTIES,
   readsData,
   type Selected,
-  startedBinding,
   wideConfig,
 } from '../../runner/index-node.ts';
 import { getOrCompute, messageOf } from '../../support/index.ts';
@@ -169,7 +169,9 @@ export function withCode<T>(
     const live = new LiveModel(program, binding.live, { root: rootOf(job), detectsGrowth: true });
     try {
       await finished(live.prepare([]));
-      return await use(new CodeSide(sidesOf(program, startedBinding(binding, live)), labels, true));
+      return await use(
+        new CodeSide(new StatefulSides(program, binding.protocol, live), labels, true),
+      );
     } finally {
       live.close();
     }

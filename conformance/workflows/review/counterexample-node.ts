@@ -5,7 +5,7 @@
  * The result never decides the verdict. If the old version cannot follow, the review shows the
  * difference as `conform` has found it.
  */
-import type { Divergence, Keyed } from '../../runner/index.ts';
+import { type Divergence, isDeclared, isPure, type Keyed } from '../../runner/index.ts';
 import { isChild } from '../../runner/index-node.ts';
 import { uniqueBy } from '../../support/index.ts';
 import { falseGuardTexts } from '../conform/cause.ts';
@@ -60,7 +60,7 @@ export async function explainCounterexample(
 
 /** No action explains a wrong event of a pure binding, but the check has found the likeliest. */
 function noteLikeliestAction({ now, labels }: Comparing, { kind, step, source }: Divergence): void {
-  const isInferred = now.binding.open(({ sides }) => sides !== undefined);
+  const isInferred = now.binding.open((typed) => isPure(typed) && !isDeclared(typed));
   if (isInferred && kind === 'code-only' && step?.action && source?.action !== undefined)
     labels.noteTaken(source.action, step.action.name);
 }

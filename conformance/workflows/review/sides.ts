@@ -6,17 +6,15 @@ import {
   evaluate,
   finished,
   isNotWritten,
-  LiveModel,
+  type LiveModel,
+  liveModelOf,
   type Mismatch,
-  ownFields,
   type Pair,
   type PairCheck,
-  pairCheck,
   type Sides,
   type SpecState,
   STUTTER,
   StateCollector,
-  typedAs,
 } from '../../runner/index.ts';
 import { getOrCompute, messageOf } from '../../support/index.ts';
 import type { Step } from './edges.ts';
@@ -48,11 +46,11 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   /** @param isCompared whether each step is also compared with the specification */
   constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean) {
-    this.live = sides.running instanceof LiveModel ? sides.running : undefined;
-    this.boundsSteps = sides.running === undefined && sides.program.actionConstraints.length > 0;
+    this.live = liveModelOf(sides);
+    this.boundsSteps = !sides.traits.hasOpaqueStates && sides.program.actionConstraints.length > 0;
     this.sides = sides;
     this.labels = labels;
-    this.check = isCompared ? pairCheck(sides) : undefined;
+    this.check = isCompared ? sides.pairCheck() : undefined;
     this.specCalls = sides.instanceOfLabel
       .map((instance) => sides.named[instance])
       .map((step) => step && callOf(sides.program.model.heap, step));
@@ -64,11 +62,10 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   }
 
   prepare(pairs: readonly Pair<S>[], index: number): Promise<void> | undefined {
-    const { running } = this.sides;
+    const { sides } = this;
     const first = pairs[index];
-    if (running === undefined || first === undefined || running.isPrepared(first.state))
-      return undefined;
-    return finished(running.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
+    if (first === undefined || sides.isPrepared(first.state)) return undefined;
+    return finished(sides.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
   }
 
   next(from: Pair<S>): readonly Step<Pair<S>>[] {
@@ -93,7 +90,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     const wrong = new Set<Pair<S>>(
       mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])),
     );
-    this.unexplained = sides.running === undefined ? new Set() : wrong;
+    this.unexplained = sides.traits.hasOpaqueStates ? wrong : new Set();
     const steps = this.stepsTo(successors, from).map(
       (step): Step<Pair<S>> => (wrong.has(step.to) ? { ...step, kind: 'visible' } : step),
     );
@@ -102,13 +99,11 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   /** The step to a successor that the specification has confirmed. */
   stepTo(c: CodeSuccessor<S, A>, from?: Pair<S>): Step<Pair<S>> {
-    const reached = this.live && edgeOf(c.action).to;
-    const isInexact = reached !== undefined && this.live?.merger.dropped.has(reached) === true;
     return {
       label: this.labelOf(c),
       call: undefined,
       kind: this.kindOf(c, from),
-      isInexact,
+      isInexact: this.sides.factsOf?.(c.action).isInexact === true,
       to: c,
     };
   }
@@ -127,7 +122,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private labelOfCall(action: A, label: number): number {
     const fields = getOrCompute(this.fields, action, () => {
       const { type: _, ...own } = action;
-      return fieldsText(this.live === undefined ? own : argumentsOf(edgeOf(action)));
+      return fieldsText(this.sides.factsOf?.(action).fields() ?? own);
     });
     return this.labels.ofAction(label, fields);
   }
@@ -142,12 +137,12 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   /** A stateful system may change its hidden state without changing its behaviour. */
   private kindOf(to: CodeSuccessor<S, A>, from: Pair<S> | undefined): Step<unknown>['kind'] {
     const { label, action } = to;
-    if (this.sides.running === undefined) return 'visible';
+    if (!this.sides.traits.hasOpaqueStates) return 'visible';
 
     // In a network, a repeated step that changes nothing is no successor. It must not seem new just
     // because it now changes a hidden field.
     const isSame = to.fpA === from?.fpA && to.fpB === from.fpB;
-    if (isSame && label !== STUTTER && this.live?.mayRepeat(edgeOf(action))) return 'refused';
+    if (isSame && label !== STUTTER && this.sides.factsOf?.(action).mayRepeat()) return 'refused';
     if (label !== STUTTER) return 'visible';
     return this.specActions.has(action.type) ? 'refused' : 'internal';
   }
@@ -174,10 +169,10 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private labelOf(c: CodeSuccessor<S, A>): number {
     const { steps, text } = c.claim;
     const [first] = steps;
-    if (this.sides.isInferred)
+    if (!this.sides.traits.listsActions)
       for (const { name } of steps) this.labels.noteTaken(c.action.type, name);
     // The actions of a stateful system name messages, which another version may rename.
-    if (this.sides.running !== undefined && first !== undefined)
+    if (this.sides.traits.hasOpaqueStates && first !== undefined)
       return this.labels.of(this.specCall(first.label, first.name), text);
     return c.label >= 0 && this.sides.relation === 'identical'
       ? this.labelOfSpec(c.label)
@@ -198,7 +193,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private ownLabel(action: A): number {
     const { sides, labels } = this;
     return getOrCompute(this.ofAction, action, () =>
-      sides.running === undefined && !sides.isInferred
+      sides.traits.hasPlainActions
         ? labels.of(ownCall(action))
         : labels.of({ action: action.type, parameters: [] }, sides.actionText(action)),
     );
@@ -244,16 +239,6 @@ export class SpecSide implements Side<SpecState> {
     evaluate(program, () => generate(sink));
     return steps;
   }
-}
-
-type LiveEdge = Parameters<LiveModel['text']>[0];
-
-/** The actions of a stateful system are the edges of its graph. */
-const edgeOf = (action: Tagged): LiveEdge => typedAs(action);
-
-/** The fields of a call, without the choices that the runner has made for it. */
-function argumentsOf({ action }: LiveEdge): object {
-  return Object.fromEntries(ownFields(action).map((name) => [name, action[name]]));
 }
 
 function ownCall({ type, ...fields }: Tagged): Call {

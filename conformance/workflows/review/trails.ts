@@ -70,7 +70,7 @@ export class Recorder<S, A extends Tagged> {
           ? side.stepTo(pair)
           : { label: START, kind: 'visible', to: pair },
       );
-    if (sides.running !== undefined) this.liveSteps.set(pair.state, successors.map(stepTo));
+    if (sides.traits.hasOpaqueStates) this.liveSteps.set(pair.state, successors.map(stepTo));
   };
 
   readonly onWide: OnPair<S, A> = ({ state }, _, { sides }) => {
@@ -100,7 +100,7 @@ export class Recorder<S, A extends Tagged> {
       values: () => pair().values,
       state: once(() => identity(pair())),
       next: () =>
-        (sides.running === undefined ? side.next(pair()) : this.liveSteps.get(pair().state))?.map(
+        (sides.traits.hasOpaqueStates ? this.liveSteps.get(pair().state) : side.next(pair()))?.map(
           (step) => ({ ...step, to: reached(step) }),
         ),
     });

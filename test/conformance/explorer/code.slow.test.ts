@@ -12,7 +12,7 @@ import { Variant } from '../../../conformance/explorer/code/variant.ts';
 import { librariesOf } from '../../../conformance/explorer/session/catalogue.ts';
 import type { Binding } from '../../../conformance/runner/compare/binding.ts';
 import { titleOf } from '../../../conformance/runner/compare/binding.ts';
-import { codeOf } from '../../../conformance/runner/compare/sides.ts';
+import { codeOf } from '../../../conformance/runner/kinds.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import { nodeHost } from './host.ts';
 
@@ -37,14 +37,14 @@ const BOUNDED: readonly string[] = ['Phase1a', 'DoPhase1a', 'DoPropose'];
 const OF_STEP: readonly string[] = ['multi-paxos/members/step', 'raft/step'];
 
 function contradicts(
-  { sides }: { readonly sides?: unknown },
+  binding: object,
   { type }: Tagged,
   hasFalseGuard: boolean,
   isTaken: boolean,
 ): boolean {
   if (REFUSED_OUTSIDE.includes(type)) return false;
   // To a pure binding, a step that changes nothing looks like a refused one.
-  return hasFalseGuard ? isTaken : !isTaken && sides === undefined && !BOUNDED.includes(type);
+  return hasFalseGuard ? isTaken : !isTaken && !('sides' in binding) && !BOUNDED.includes(type);
 }
 
 /**

@@ -1,6 +1,5 @@
 /** `liveBinding`, which binds objects with state, async code and child processes. */
-import { usageError } from '../../../checker/index.ts';
-import { type AnyBinding, anyBinding, type Binding, type Relation } from '../../compare/binding.ts';
+import { type AnyBinding, type DerivedBinding, erased } from '../../compare/binding.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { type Misfit, suggestion } from '../../compare/misfit.ts';
 import {
@@ -15,6 +14,7 @@ import {
   isTexts,
   say,
 } from '../../compare/options.ts';
+import type { Relation } from '../../compare/sides.ts';
 import type { Spec, SpecTypes } from '../../compare/spec-types.ts';
 import type { Action, Fields } from '../contract/contract.ts';
 import type { Adapter, AnyAdapter } from '../drivers/adapter.ts';
@@ -22,6 +22,7 @@ import { ChildDriver } from '../drivers/child.ts';
 import { InProcess } from '../drivers/in-process.ts';
 import type { Edge } from '../model/graph.ts';
 import { type Description, LiveModel } from '../model/model.ts';
+import { StatefulSides } from '../model/sides.ts';
 import type { Command, LiveOptions } from './options.ts';
 import type { TypedLiveOptions } from './typed.ts';
 
@@ -85,19 +86,13 @@ function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
   const { protocol } = parts;
   const live =
     'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
-  const pureOnly = (): never => {
-    throw usageError(
-      `This command needs a binding of pure functions, but ${protocol} is a stateful binding`,
-    );
-  };
-  const binding: Binding<number, Edge> = {
+  const binding: DerivedBinding<number, Edge> = {
     ...parts,
     relation: live.relation,
-    code: pureOnly,
-    refinement: pureOnly,
-    start: (program, root = process.cwd()) => new LiveModel(program, live, { root }),
+    sides: (program) =>
+      new StatefulSides(program, protocol, new LiveModel(program, live, { root: process.cwd() })),
   };
-  return { ...anyBinding(binding), live };
+  return { ...erased(binding), live };
 }
 
 function describe({
@@ -176,26 +171,6 @@ export function isLive(binding: AnyBinding): binding is LiveBinding {
 /** Whether the binding's code runs as another program. */
 export function isChild(binding: AnyBinding): boolean {
   return isLive(binding) && binding.live.command !== undefined;
-}
-
-/** A binding for a system that is already started. */
-export function startedBinding(
-  { protocol, spec, models }: LiveBinding,
-  model: LiveModel,
-): Binding<number, Edge> {
-  const parts = {
-    code: () => model.code,
-    refinement: () => model.refinement,
-    source: () => ({ file: '', name: '' }),
-  };
-  return {
-    protocol,
-    spec,
-    relation: model.description.relation,
-    models,
-    ...parts,
-    start: () => model,
-  };
 }
 
 /** Timers cannot wait longer than about 24 days. */

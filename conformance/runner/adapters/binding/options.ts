@@ -1,6 +1,7 @@
 /** The options of a stateful binding, apart from its adapter. */
-import type { Relation } from '../../compare/binding.ts';
+
 import type { BindingOptions } from '../../compare/options.ts';
+import type { Relation } from '../../compare/sides.ts';
 import type { Network } from '../model/variables.ts';
 
 /** What every stateful binding has, in any language. */

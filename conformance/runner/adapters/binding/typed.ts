@@ -1,5 +1,6 @@
 /** The options of a stateful binding whose types come from `lockstep codegen --live`. */
-import type { DefaultWalks, Relation } from '../../compare/binding.ts';
+import type { DefaultWalks } from '../../compare/binding.ts';
+import type { Relation } from '../../compare/sides.ts';
 import type { SpecTypes } from '../../compare/spec-types.ts';
 import type { Action } from '../contract/contract.ts';
 import type { Adapter, Handlers } from '../drivers/adapter.ts';

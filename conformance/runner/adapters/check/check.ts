@@ -14,7 +14,6 @@
  */
 import { type Program, TlaError } from '../../../checker/index.ts';
 import { stopwatch } from '../../../support/index.ts';
-import type { Binding } from '../../compare/binding.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
 import { suggestion } from '../../compare/misfit.ts';
 import {
@@ -27,7 +26,7 @@ import { isGapOf, isLimit, limits, limitsIn, united } from '../../notes/caveats.
 import type { Unchecked } from '../../notes/notes.ts';
 import type { LiveBinding } from '../binding/binding.ts';
 import type { Driver } from '../contract/contract.ts';
-import { differingField, type Edge, Unfinished } from '../model/graph.ts';
+import { differingField, Unfinished } from '../model/graph.ts';
 import { type Description, LiveModel, NeedsSequences } from '../model/model.ts';
 import { RACES } from '../pending-work/deferred.ts';
 import { takeLongRuns } from '../sequences/long-runs.ts';
@@ -46,7 +45,7 @@ import { isChoiceOfCode, type LeftOut, leftOutActions, uncalledActions } from '.
 export type Searched = 'system' | 'first stage' | 'second stage';
 
 export interface LiveCheck extends Omit<StageOptions, 'search' | 'onProgress'> {
-  search(binding: Binding<number, Edge>, over: Searched): Coroutine<LockstepResult>;
+  search(started: LiveModel, over: Searched): Coroutine<LockstepResult>;
   /** The result of a check that had to stop. */
   stopped(why: string): LockstepResult;
   /** Called regularly outside of the search. It may throw to interrupt the check. */

@@ -17,15 +17,15 @@
  * Tests: test/conformance/runner/adapters/objects.test.ts and hidden-state.slow.test.ts.
  */
 import { type Program, Random } from '../../../checker/index.ts';
-import type { Binding, BoundModel } from '../../compare/binding.ts';
+import type { BoundModel } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { Divergence } from '../../compare/findings.ts';
 import type { LockstepResult } from '../../compare/result.ts';
-import { type LiveBinding, startedBinding } from '../binding/binding.ts';
+import type { LiveBinding } from '../binding/binding.ts';
 import { audit, auditLongRuns } from '../confirm/audit.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import { sampleRoutes } from '../keys/outside.ts';
-import type { Edge, Route } from '../model/graph.ts';
+import type { Route } from '../model/graph.ts';
 import { LiveModel, type ModelOptions, NeedsSequences } from '../model/model.ts';
 import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
 
@@ -33,7 +33,7 @@ export interface ExhaustiveOptions extends Pick<ModelOptions, 'root' | 'detectsG
   /** Set for random walks, which see only a part of the graph. */
   readonly walks: BoundModel['walks'];
   readonly seed: number;
-  search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
+  search(started: LiveModel): Coroutine<LockstepResult>;
   /** Called between parts of the work that follows the search. It may throw to interrupt it. */
   onProgress(): void;
 }
@@ -87,8 +87,7 @@ export class ExhaustiveSearch {
   }
 
   private *search(live: LiveModel): Coroutine<LockstepResult> {
-    const search = (): Coroutine<LockstepResult> =>
-      this.options.search(startedBinding(this.binding, live));
+    const search = (): Coroutine<LockstepResult> => this.options.search(live);
     const result = yield* search();
     if (result.verdict !== 'identical') return result;
     if (live.needsSequences) throw new NeedsSequences();

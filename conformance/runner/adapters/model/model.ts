@@ -24,16 +24,11 @@ import {
   TlaError,
 } from '../../../checker/index.ts';
 import { getOrCompute, listOf } from '../../../support/index.ts';
-import type {
-  Refinement,
-  Relation,
-  RequiredStep,
-  Running,
-  SpecStep,
-} from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { atOnce, begun, type Coroutine } from '../../compare/coroutine.ts';
+import type { Refinement, RequiredStep, SpecStep } from '../../compare/refinement.ts';
 import type { LongRuns } from '../../compare/result.ts';
+import type { Relation } from '../../compare/sides.ts';
 import { Skippable } from '../../compare/skippable.ts';
 import { toJson } from '../../compare/to-json.ts';
 import { type Caveat, limits, ONE_WAY, unread } from '../../notes/caveats.ts';
@@ -213,7 +208,11 @@ const NAME_IT =
 
 const REFUSED: Transition = { to: undefined, steps: NO_STEPS };
 
-export class LiveModel implements Running<number, Edge> {
+export class LiveModel {
+  /**
+   * Its functions answer from what `prepare` has recorded. They run synchronous code on demand, and
+   * throw if they would have to wait.
+   */
   readonly code: CodeModel<number, Edge>;
   readonly refinement: Refinement<number, Edge, string>;
   readonly description: Description;
@@ -408,6 +407,10 @@ export class LiveModel implements Running<number, Edge> {
     ];
   }
 
+  /**
+   * If the specification does not allow an action's result, returns the results that it allows for
+   * the action's arguments.
+   */
   allowed(s: number, edge: Edge): readonly State[] | undefined {
     return this.transition(s, edge).allowed?.flatMap(({ steps, state }) =>
       steps.length === 0 ? [] : [state],
@@ -529,6 +532,10 @@ export class LiveModel implements Running<number, Edge> {
     this.allTried.add(s);
   }
 
+  /**
+   * False if test sequences or a replay have left out the call for this action instance, so that
+   * the missing step is no difference.
+   */
   hasTried(s: number, instance: number): boolean {
     if (this.isRecorded ? this.allTried.has(s) : !this.partlyTried.has(s)) return true;
     const isRefusal = (edge: Edge): boolean =>
@@ -547,6 +554,7 @@ export class LiveModel implements Running<number, Edge> {
     );
   }
 
+  /** True while a call has not returned. The variables stay as they were before it. */
   isBusy(s: number): boolean {
     const { locals, open } = this.at(s);
     return open !== undefined || locals.some(({ seen }) => seen.isBusy === true);
@@ -575,10 +583,7 @@ export class LiveModel implements Running<number, Edge> {
     return this.graph.text(edge);
   }
 
-  detailedText(edge: Edge): string | undefined {
-    return edge.text;
-  }
-
+  /** Rewords the message for a wrong action, where the system knows more than the runner. */
   reworded(message: string, s: number, edge: Edge): string {
     const { failure, calls = [] } = edge;
     const isOfGroup =

@@ -13,11 +13,11 @@ import {
   usageError,
 } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, uniqueBy } from '../../../support/index.ts';
-import type { SpecStep } from '../../compare/binding.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { evaluate, satisfiesConstraints } from '../../compare/collector.ts';
 import { suggestion } from '../../compare/misfit.ts';
 import { Recent } from '../../compare/recent.ts';
+import type { SpecStep } from '../../compare/refinement.ts';
 import { fieldName, Witnesses } from '../../compare/witnesses.ts';
 import { type Action, BACKGROUND, type Call, ownFields } from '../contract/contract.ts';
 import type { Values } from '../values/values.ts';

@@ -4,12 +4,13 @@
  */
 import { getOrCompute } from '../../../support/index.ts';
 import { initialPairs } from '../../compare/initial.ts';
-import { type PairCheck, pairCheck } from '../../compare/pair.ts';
-import { Sides } from '../../compare/sides.ts';
-import { type LiveBinding, startedBinding } from '../binding/binding.ts';
+import type { PairCheck } from '../../compare/pair.ts';
+import type { Sides } from '../../compare/sides.ts';
+import type { LiveBinding } from '../binding/binding.ts';
 import { type Action, BACKGROUND, isFailure, type TakenStep } from '../contract/contract.ts';
 import type { Edge } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
+import { StatefulSides } from '../model/sides.ts';
 import { type History, keyOf, type Offer, StateGraph, Vertex } from './state-graph.ts';
 
 /** `outside` means that the step was right, but that nothing after it can be compared. */
@@ -30,8 +31,8 @@ export class Oracle {
   /** @throws TlaError */
   constructor(binding: LiveBinding, live: LiveModel) {
     this.live = live;
-    this.sides = new Sides(live.steps.program, startedBinding(binding, live));
-    this.comparison = pairCheck(this.sides);
+    this.sides = new StatefulSides(live.steps.program, binding.protocol, live);
+    this.comparison = this.sides.pairCheck();
     const initial = initialPairs(this.sides);
     const [first] = 'pairs' in initial ? initial.pairs : [];
     this.start = first && this.graph.vertexOf(first);

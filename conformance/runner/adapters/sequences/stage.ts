@@ -19,11 +19,11 @@
  */
 import { type Program, Random } from '../../../checker/index.ts';
 import { counted } from '../../../support/index.ts';
-import type { Binding, BoundModel } from '../../compare/binding.ts';
+import type { BoundModel } from '../../compare/binding.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import type { LockstepResult, LongRuns } from '../../compare/result.ts';
 import type { Unchecked } from '../../notes/notes.ts';
-import { type LiveBinding, startedBinding } from '../binding/binding.ts';
+import type { LiveBinding } from '../binding/binding.ts';
 import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import {
   type Action,
@@ -33,7 +33,7 @@ import {
   type Observation,
   type SequenceDriver,
 } from '../contract/contract.ts';
-import { type Edge, Unfinished } from '../model/graph.ts';
+import { Unfinished } from '../model/graph.ts';
 import { LiveModel } from '../model/model.ts';
 import { MAY_WAIT } from '../model/stuck.ts';
 import { Oracle } from './oracle.ts';
@@ -54,7 +54,7 @@ export interface StageOptions {
   /** A limit on states that the user has not chosen. */
   readonly ceiling: number | undefined;
   /** Searches a recorded graph. */
-  search(binding: Binding<number, Edge>): Coroutine<LockstepResult>;
+  search(started: LiveModel): Coroutine<LockstepResult>;
   onProgress(progress: Counts & { readonly activity: string }): void;
 }
 
@@ -259,7 +259,7 @@ export class SequenceStage {
 
   *searchRecorded(): Coroutine<StageResult> {
     const { recorded, binding } = this;
-    const result = yield* this.options.search(startedBinding(binding, recorded));
+    const result = yield* this.options.search(recorded);
     const { divergence } = result;
     if (divergence !== undefined && divergence.kind !== 'initial') {
       const isReal =
@@ -282,7 +282,7 @@ export class SequenceStage {
     for (const type of recorded.steps.offered) live.offer(type);
     live.graph.startWith(first);
     live.recordPath(segments.flat());
-    return { result: yield* this.options.search(startedBinding(binding, live)), live };
+    return { result: yield* this.options.search(live), live };
   }
 
   /** The number of sequences so far, and of their calls. */

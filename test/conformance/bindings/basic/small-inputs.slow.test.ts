@@ -13,7 +13,6 @@ import {
   type AnyBinding,
   type ClusterState,
   historyOf,
-  pairCheck,
   sidesOf,
 } from '../../../../conformance/runner/index.ts';
 import { loadWide } from '../../../../conformance/runner/index-node.ts';
@@ -35,7 +34,7 @@ async function compareAll(binding: AnyBinding, replication: Replication) {
   );
   return KeptProgram.ofValues(model).run((program) => {
     const sides = sidesOf(program, opened<ClusterState<object>>(binding));
-    const check = pairCheck(sides);
+    const check = sides.pairCheck();
     const [initial] = sides.code.init() as [ClusterState<object>];
     const isDelivery = (label: number) =>
       /^(UpdateTerm|Handle|Return|Reject|Accept|Rollback)/.test(sides.action(label)?.name ?? '');

@@ -5,7 +5,6 @@ import { extendedConfig } from '../../../../conformance/bindings/multi-paxos/ext
 import { pullRaftMembersConfig } from '../../../../conformance/bindings/pull-raft/members.ts';
 import { raftConfig } from '../../../../conformance/bindings/raft/binding.ts';
 import { KeptProgram } from '../../../../conformance/checker/index.ts';
-import { codeOf } from '../../../../conformance/runner/compare/sides.ts';
 import { constantReader } from '../../../../conformance/runner/compare/tla.ts';
 import { titleOf } from '../../../../conformance/runner/index.ts';
 import {
@@ -14,6 +13,7 @@ import {
   pathsOf,
   wideModelsOf,
 } from '../../../../conformance/runner/index-node.ts';
+import { codeOf } from '../../../../conformance/runner/kinds.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';

@@ -19,10 +19,12 @@ import { withoutProperties } from '../../../../conformance/checker/semantics/mod
 import {
   type AnyBinding,
   anyBinding,
-  type Binding,
+  isDeclared,
+  type OpenBinding,
 } from '../../../../conformance/runner/compare/binding.ts';
 import type { Pair } from '../../../../conformance/runner/compare/paired-states.ts';
-import { Sides } from '../../../../conformance/runner/compare/sides.ts';
+import type { Sides } from '../../../../conformance/runner/compare/sides.ts';
+import { DeclaredSides } from '../../../../conformance/runner/declared/sides.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
 import { lockstep } from '../../runner/compare/at-once.ts';
@@ -114,11 +116,12 @@ function isPossible<S, A extends Tagged>(
  */
 function answersOf<S, A extends Tagged>(
   program: Program,
-  binding: Binding<S, A>,
+  binding: OpenBinding<S, A>,
 ): { same: number; different: number; possible: number } {
   const states: S[] = [];
   lockstep(program, binding, { maxStates: 600 }, ({ state }) => void states.push(state));
-  const sides = new Sides(program, binding);
+  if (!isDeclared(binding)) throw new Error('The test needs a binding from anyBinding');
+  const sides = new DeclaredSides(program, binding);
   const known = new Map<unknown, Map<number, boolean>>();
   const found = { same: 0, different: 0, possible: 0 };
   for (const pair of states.map((state) => sides.pair(state)))

@@ -5,13 +5,13 @@
 
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
+import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
+import type { Divergence } from '../../../../conformance/runner/compare/findings.ts';
 import type {
-  Binding,
   Refinement,
   RequiredStep,
   SpecStep,
-} from '../../../../conformance/runner/compare/binding.ts';
-import type { Divergence } from '../../../../conformance/runner/compare/findings.ts';
+} from '../../../../conformance/runner/compare/refinement.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import type { Tla } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';

@@ -18,8 +18,8 @@ import { withProgram } from '../../../../conformance/checker/index.ts';
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
 import { anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';
-import { helperDifference } from '../../../../conformance/runner/compare/divergence.ts';
-import { Sides } from '../../../../conformance/runner/compare/sides.ts';
+import { helperDifference } from '../../../../conformance/runner/declared/helpers.ts';
+import { DeclaredSides } from '../../../../conformance/runner/declared/sides.ts';
 import type { Tagged } from '../../../../src/core/index.ts';
 import { lockstep } from './at-once.ts';
 import { ballotBinding, ballotSpec, checkBallot, type Plant } from './ballot.ts';
@@ -125,7 +125,7 @@ function differing<S, A extends Tagged>(
   binding: Binding<S, A>,
 ): readonly string[] {
   return variants.program(model).run((program) => {
-    const sides = new Sides(program, binding);
+    const sides = new DeclaredSides(program, binding);
     const steps = [...new Set(program.instances.map((inst) => inst.name))];
     const states = new Map(sides.code.init().map((s) => [JSON.stringify(s), s]));
     const found = new Set<string>();

@@ -2,7 +2,8 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
-import { anyBinding, type Refinement } from '../../../../conformance/runner/compare/binding.ts';
+import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
+import type { Refinement } from '../../../../conformance/runner/compare/refinement.ts';
 import { lockstep } from './at-once.ts';
 
 interface State {

@@ -1,6 +1,6 @@
 /** Required steps are the specification steps that multi-step code must not skip. */
 import { describe, expect, test } from 'vitest';
-import type { RequiredStep } from '../../../../conformance/runner/compare/binding.ts';
+import type { RequiredStep } from '../../../../conformance/runner/compare/refinement.ts';
 import { divergenceText } from '../../../../conformance/runner/report/text.ts';
 import {
   type Ballot,

@@ -3,12 +3,14 @@
  * code's action.
  */
 import { none, type Tagged } from '../../../src/core/index.ts';
-import type { RequiredStep } from './binding.ts';
-import { isSameState, type SpecState } from './collector.ts';
-import type { StepLabel } from './labels.ts';
-import type { Pair } from './paired-states.ts';
-import { Recent } from './recent.ts';
-import type { LeftOut, Sides } from './sides.ts';
+import { isSameState, type SpecState } from '../compare/collector.ts';
+import type { StepLabel } from '../compare/labels.ts';
+import type { LeftOut } from '../compare/mismatch.ts';
+import type { Pair } from '../compare/paired-states.ts';
+import { Recent } from '../compare/recent.ts';
+import type { RequiredStep } from '../compare/refinement.ts';
+import type { Skippable } from '../compare/skippable.ts';
+import type { MappedSides } from './sides.ts';
 
 /** Returns the states that the specification reaches by the steps with this label. */
 type After = (from: SpecState, label: number) => readonly SpecState[];
@@ -18,7 +20,7 @@ interface Due<S> {
   readonly step: StepLabel;
   readonly in: S | undefined;
   readonly replacing: Partial<S> | undefined;
-  /** See `Sides.deciderOf`. */
+  /** See `MappedSides.deciderOf`. */
   readonly decider: number | undefined;
 }
 
@@ -26,8 +28,9 @@ const CACHE_SIZE = 1 << 14;
 const KEPT_LISTS = 1 << 12;
 
 export class RequiredSteps<S, A extends Tagged> {
-  private readonly sides: Sides<S, A>;
+  private readonly sides: MappedSides<S, A>;
   private readonly after: After;
+  private readonly skippable: Skippable | undefined;
   /**
    * For each part of a state, the labels that this part alone disables. The cache answers most
    * queries.
@@ -38,7 +41,8 @@ export class RequiredSteps<S, A extends Tagged> {
     readonly due: readonly Due<S>[];
   }> = new Recent(KEPT_LISTS);
 
-  constructor(sides: Sides<S, A>, after: After) {
+  constructor(sides: MappedSides<S, A>, after: After, skippable: Skippable | undefined) {
+    this.skippable = skippable;
     this.sides = sides;
     this.after = after;
   }
@@ -58,7 +62,7 @@ export class RequiredSteps<S, A extends Tagged> {
     let judged = to;
     let last: Due<S> | undefined;
     const required = sides.refinement.owed?.(action, to.state, from.state) ?? none();
-    if (required.length > 0) sides.skippable?.requiring.add(action.type);
+    if (required.length > 0) this.skippable?.requiring.add(action.type);
     for (const due of this.due(required, taken)) {
       if (due.in !== last?.in || due.replacing !== last?.replacing) {
         const state = due.in ?? to.state;
