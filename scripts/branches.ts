@@ -50,7 +50,7 @@ async function runModels(models: readonly Selected[], isNeeded: () => boolean): 
 }
 
 async function runConform(all: readonly Branch[]): Promise<void> {
-  const models = selectWithWide({ bindings, root }, undefined, 'exhaustive').filter(
+  const models = selectWithWide({ bindings }, undefined, 'exhaustive').filter(
     ({ binding }) => binding.protocol !== 'storage',
   );
   const isOpen = (branch: Branch): boolean =>

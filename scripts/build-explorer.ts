@@ -81,7 +81,7 @@ async function buildPage(): Promise<void> {
   console.error('  1 of 3: bundling the checker');
   // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
-  const { catalogues } = await import('../conformance/bindings/mutants.ts');
+  const { faultLists } = await import('../conformance/bindings/mutants.ts');
   const { codeTexts } = await import('../conformance/explorer/code/texts-node.ts');
   const included = new Set<string>();
   await build({
@@ -114,8 +114,8 @@ async function buildPage(): Promise<void> {
   writeFileSync(join(out, NOTICE_FILE), noticeText(notices));
 
   console.error("  2 of 3: compiling the protocols' code");
-  emit('specifications.json', specifications(catalogues.map(({ spec }) => dirname(spec))));
-  emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, catalogues))));
+  emit('specifications.json', specifications(faultLists.map(({ spec }) => dirname(spec))));
+  emit('code.json', JSON.stringify(Object.fromEntries(await codeTexts(root, faultLists))));
 }
 
 async function buildAll(before: State): Promise<readonly string[]> {

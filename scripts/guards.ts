@@ -11,8 +11,8 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { known } from '../conformance/bindings/known.ts';
-import { catalogues } from '../conformance/bindings/mutants.ts';
-import { generateAll, projectOf } from '../conformance/mutation/code/survey-node.ts';
+import { faultLists } from '../conformance/bindings/mutants.ts';
+import { generateAll, mutatedCodeOf } from '../conformance/mutation/code/survey-node.ts';
 import { failuresOf, guardsOf, type MutateResult } from './guards/select.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -43,16 +43,16 @@ function tryMutants(protocol: string, ids: readonly string[]): MutateResult {
 }
 
 const names = process.argv.slice(2).filter((arg) => arg !== '--check');
-const own = catalogues.filter(({ beside }) => beside === undefined);
+const own = faultLists.filter(({ beside }) => beside === undefined);
 const chosen = own.filter(({ protocol }) => names.length === 0 || names.includes(protocol));
 if (chosen.length < names.length)
   throw new Error(`The protocols are: ${own.map(({ protocol }) => protocol).join(', ')}`);
 
 const record: Record<string, readonly string[]> = JSON.parse(readFileSync(recordFile, 'utf8'));
-for (const catalogue of chosen) {
-  const { protocol } = catalogue;
+for (const faultList of chosen) {
+  const { protocol } = faultList;
   const guards = guardsOf(
-    (await generateAll(projectOf(root, catalogue))).mutants,
+    (await generateAll(mutatedCodeOf(root, faultList))).mutants,
     known[protocol] ?? {},
   );
   const fresh = guards.filter((id) => record[protocol]?.includes(id) !== true);

@@ -82,7 +82,7 @@ export const bindings: readonly AnyBinding[] = [
 export type { Variable as ClientVariable } from './client/generated.ts';
 export { known } from './known.ts';
 export type { Variable as MultiPaxosVariable } from './multi-paxos/generated.ts';
-export { catalogues } from './mutants.ts';
+export { faultLists } from './mutants.ts';
 export type { Variable as PaxosVariable } from './paxos/generated.ts';
 export type { Variable as PullRaftVariable } from './pull-raft/generated.ts';
 export type { Variable as RaftVariable } from './raft/generated.ts';

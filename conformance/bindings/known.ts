@@ -7,7 +7,7 @@ import { pullRaftKnown } from './pull-raft/known.ts';
 import { raftKnown } from './raft/known.ts';
 import { storageKnown } from './storage/known.ts';
 
-/** The lists, by catalogue. */
+/** The known mutants of each fault list. */
 export const known: Readonly<Record<string, KnownMutants>> = {
   ...paxosKnown,
   ...multiPaxosKnown,

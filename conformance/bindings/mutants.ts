@@ -1,5 +1,5 @@
 /** Collects the mutants of all protocols. */
-import type { Catalogue } from '../mutation/index.ts';
+import type { FaultList } from '../mutation/index.ts';
 import { basicMutants } from './basic/mutants.ts';
 import { clientMutants } from './client/mutants.ts';
 import { multiPaxosMutants } from './multi-paxos/mutants.ts';
@@ -20,8 +20,8 @@ import {
 } from './raft/mutants.ts';
 import { storageMutants } from './storage/mutants.ts';
 
-/** The catalogues of mutants. A protocol may have several. */
-export const catalogues: readonly Catalogue[] = [
+/** The seeded faults. A protocol may have several. */
+export const faultLists: readonly FaultList[] = [
   paxosMutants,
   multiPaxosMutants,
   multiPaxosSnapshotsMutants,

@@ -5,12 +5,12 @@ export { armOf, memberName } from './code/forms.ts';
 export { functionOf, type GeneratedMutant } from './code/generate.ts';
 export { mutantPool } from './code/run-node.ts';
 export {
-  cataloguesOf,
+  faultListsOf,
   type MutationResult,
   protocolTargets,
   type Request,
-  runCatalogued,
   runGenerated,
+  runSeeded,
   usualModels,
   type Watcher,
 } from './code/select-node.ts';

@@ -1,19 +1,20 @@
 /** Plants bugs in code and in specifications. These exports also run in a browser. */
+
+export { filesOf, mutate, StaleMutant } from './edit.ts';
 export {
   anySubject,
   type Bound,
   type BugReport,
   type BugScenario,
   boundByModels,
-  type Catalogue,
   type Equivalent,
+  type FaultList,
   type KnownMutants,
   type Mutant,
   type Properties,
   propertiesOf,
   type Subject,
-} from './catalogue.ts';
-export { filesOf, mutate, StaleMutant } from './edit.ts';
+} from './fault-list.ts';
 export { KINDS, type Kind, type SpecMutant } from './spec/mutants.ts';
 export {
   DEADLOCK,

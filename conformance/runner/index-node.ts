@@ -34,24 +34,6 @@ export { refuseUnexported } from './loader/unexported.ts';
 export { acceptanceOf } from './project/acceptance.ts';
 export { callersOf, withPlaces } from './project/binding-errors.ts';
 export {
-  bindingsIn,
-  type Catalogue,
-  expectedStates,
-  hasName,
-  isOwnCatalogue,
-  leftOutModels,
-  type ModelChoice,
-  modelsOf,
-  namesIn,
-  pathsOf,
-  type Selected,
-  selectModels,
-  shownPath,
-  sourceReader,
-  unambiguous,
-  withChoice,
-} from './project/catalogue.ts';
-export {
   type ConfigModel,
   type Counts,
   configModel,
@@ -104,6 +86,25 @@ export {
   translateFile,
   writeTranslations,
 } from './project/pluscal.ts';
+export {
+  bindingsIn,
+  builtInProject,
+  expectedStates,
+  hasName,
+  leftOutModels,
+  type ModelChoice,
+  modelsOf,
+  namesIn,
+  type Project,
+  pathsOf,
+  projectOf,
+  type Selected,
+  selectModels,
+  shownPath,
+  sourceReader,
+  unambiguous,
+  withChoice,
+} from './project/project.ts';
 export { hostedExplorer } from './project/settings.ts';
 export {
   configurationFile,

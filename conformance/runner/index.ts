@@ -86,6 +86,7 @@ export {
   stoppedResult,
   withCaveats,
 } from './compare/result.ts';
+export type { Rigour } from './compare/rigour.ts';
 export { DEFAULT_SEED, type SearchOptions } from './compare/search.ts';
 export type { Relation, Sides } from './compare/sides.ts';
 export {

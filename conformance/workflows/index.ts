@@ -32,10 +32,10 @@ export {
   replayJobCount,
 } from './conform/jobs.ts';
 export {
-  catalogueFor,
   isBindingPath,
   isOwnModel,
   isProtocol,
+  projectFor,
   protocolList,
 } from './conform/load.ts';
 export {

@@ -140,7 +140,7 @@ const HALF_ROLLED_BACK: readonly string[] = [
 ];
 
 /**
- * The bugs for which the catalogue's model has no clear counterexample, or whose property only the
+ * The bugs for which the fault list's model has no clear counterexample, or whose property only the
  * code has.
  */
 const GOALS: Readonly<Record<string, Goal>> = {

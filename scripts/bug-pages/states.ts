@@ -1,8 +1,8 @@
 /** The reported bugs, each with the stored path to its broken state. */
 import { readFileSync } from 'node:fs';
-import { catalogues } from '../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../conformance/bindings/mutants.ts';
 import type { Path, Subject, View } from '../../conformance/explorer/api/types.ts';
-import type { BugReport, Mutant } from '../../conformance/mutation/catalogue.ts';
+import type { BugReport, Mutant } from '../../conformance/mutation/fault-list.ts';
 
 export interface BrokenState {
   readonly model: string;
@@ -22,7 +22,7 @@ export interface ReportedBug {
 
 export const STATES_FILE: URL = new URL('states.json', import.meta.url);
 
-export const reportedBugs: readonly ReportedBug[] = catalogues.flatMap(({ protocol, mutants }) =>
+export const reportedBugs: readonly ReportedBug[] = faultLists.flatMap(({ protocol, mutants }) =>
   mutants.flatMap((mutant) =>
     mutant.reports === undefined
       ? []

@@ -50,7 +50,7 @@ export const PRE_MERGE_TESTS: readonly string[] = [
   'test/conformance/explorer/ending.test.ts',
   'test/conformance/explorer/served.test.ts',
   'test/conformance/explorer/session.test.ts',
-  'test/conformance/mutation/code/catalogue.test.ts',
+  'test/conformance/mutation/code/fault-lists.test.ts',
   'test/conformance/runner/adapters/child.test.ts',
   'test/conformance/runner/adapters/handlers.test.ts',
   'test/conformance/runner/adapters/objects.test.ts',

@@ -1,6 +1,7 @@
 /** Selects the mutants that test guards, and explains the ones that fail. */
-import type { KnownMutants } from '../../conformance/mutation/catalogue.ts';
+
 import type { GeneratedMutant } from '../../conformance/mutation/code/generate.ts';
+import type { KnownMutants } from '../../conformance/mutation/fault-list.ts';
 
 /** The properties and the validation of outside data are not actions. */
 const WITHOUT_ACTIONS = /\/(invariants|progress|decode)\.ts$/;

@@ -1,11 +1,11 @@
 /**
- * Lists the checks of a nightly run. They come from the manifests, the bindings and the catalogues,
+ * Lists the checks of a nightly run. They come from the manifests, the bindings and the fault lists,
  * so a new model needs no entry here.
  */
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
-import { catalogues } from '../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../conformance/bindings/mutants.ts';
 import type { ToolName } from '../../conformance/engines/tools/locate.ts';
 import { type BoundModel, titleOf } from '../../conformance/runner/compare/binding.ts';
 import { packageRoot } from '../../conformance/runner/project/folder.ts';
@@ -196,9 +196,9 @@ function simulation(protocol: string, { seed, seeds }: Settings): Check {
  */
 const MUTANT_SHARDS = 4;
 
-/** The mutants of the catalogues are left out, because every push runs them. */
+/** The mutants of the fault lists are left out, because every push runs them. */
 function mutationChecks(): readonly Check[] {
-  const protocols = new Set(catalogues.map(({ protocol }) => protocol.replace(/\/.*/, '')));
+  const protocols = new Set(faultLists.map(({ protocol }) => protocol.replace(/\/.*/, '')));
   return [...protocols].flatMap((protocol) => {
     const check = (name: string, ...options: readonly string[]): Check => ({
       part: 'mutate',

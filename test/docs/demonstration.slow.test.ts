@@ -79,7 +79,7 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
     50,
   );
   expect(reviewed.status).toBe(20);
-  // The catalogue has a mutant that deletes this guard, and the page must say that it no longer
+  // The fault list has a mutant that deletes this guard, and the page must say that it no longer
   // fits.
   const paxos = 'src/paxos/actions.ts';
   clone.write({

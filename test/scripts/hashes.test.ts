@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { bindings, catalogues } from '../../conformance/bindings/index.ts';
+import { bindings, faultLists } from '../../conformance/bindings/index.ts';
 import { folderOfProtocol } from '../../conformance/support/package.ts';
 import { readSources } from '../../scripts/build/bundle.ts';
 import { buildRecord } from '../../scripts/build/hashes.ts';
@@ -23,7 +23,7 @@ function changedBy(path: string): readonly string[] {
 
 it('the build has a hash for every protocol', () => {
   expect(new Set(protocols)).toEqual(
-    new Set([...bindings, ...catalogues].map(({ protocol }) => folderOfProtocol(protocol))),
+    new Set([...bindings, ...faultLists].map(({ protocol }) => folderOfProtocol(protocol))),
   );
 });
 

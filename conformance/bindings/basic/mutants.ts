@@ -1,7 +1,7 @@
 /** Bugs that leave out one rule of the basic protocols, as edits to src/basic. */
 import type * as pulling from '../../../src/basic/pull-raft.ts';
 import type * as push from '../../../src/basic/raft.ts';
-import { boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
 import { opened } from '../common/opened.ts';
 import { basicPullRaftBinding } from './pull-raft.ts';
 import { basicRaftBinding } from './raft.ts';
@@ -64,7 +64,7 @@ const pull: readonly Mutant[] = [
   control('BP2', PULL),
 ];
 
-export const basicMutants: readonly Catalogue[] = [
+export const basicMutants: readonly FaultList[] = [
   {
     ...boundByModels('basic-raft', (code?: typeof push) => opened(basicRaftBinding(code))),
     entry: RAFT,

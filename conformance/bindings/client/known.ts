@@ -1,7 +1,7 @@
 /** The generated mutants of src/client that no model catches. */
 import { alike, type KnownMutants } from '../common/known.ts';
 
-/** The lists, by catalogue. */
+/** The known mutants of each fault list. */
 export const clientKnown: Readonly<Record<string, KnownMutants>> = {
   client: {
     // The specification has no retries.

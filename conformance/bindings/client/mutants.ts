@@ -1,7 +1,7 @@
 /** Bugs that client sessions had or could have in real systems, as edits to src/client. */
 
 import { invariants, stepProperties } from '../../../src/client/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { boundByModels, type FaultList, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { clientBinding, clientConfig } from './binding.ts';
 
@@ -256,7 +256,7 @@ const ofTheApplication: readonly Mutant[] = [
 const { LogHasNoDuplicates: _, ...always } = invariants;
 
 /** The mutants C1 to C20 of clients. C17 is the control. */
-export const clientMutants: Catalogue = {
+export const clientMutants: FaultList = {
   ...boundByModels(
     'client',
     (code?: typeof import('../../../src/client/index.ts')) =>

@@ -1,7 +1,7 @@
 /** The generated mutants of src/multi-paxos that no model catches. */
 import { alike, type KnownMutants, NOBODY, OFFERED_EVENTS, SHORT_LOGS } from '../common/known.ts';
 
-/** The lists, by catalogue. */
+/** The known mutants of each fault list. */
 export const multiPaxosKnown: Readonly<Record<string, KnownMutants>> = {
   'multi-paxos': {
     equivalent: [

@@ -3,7 +3,7 @@
  * src/multi-paxos.
  */
 
-import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { type Code, multiPaxosBinding } from './binding.ts';
 import { multiPaxosExtended } from './extended.ts';
@@ -103,7 +103,7 @@ export const extendedBounds: readonly Bound[] = [
 ];
 
 /** The mutants Y1 to Y6 of the options of MultiPaxos. Y6 is the control. */
-export const multiPaxosExtendedMutants: Catalogue = {
+export const multiPaxosExtendedMutants: FaultList = {
   ...extended,
   entry: 'src/multi-paxos/index.ts',
   mutants,

@@ -1,6 +1,6 @@
 /** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
 
-import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { type Code, multiPaxosBinding } from './binding.ts';
 import { multiPaxosMembers } from './members.ts';
@@ -184,7 +184,7 @@ export const membersStep: Bound = boundByModels('multi-paxos/members/step', (own
 export const membersBounds: readonly Bound[] = [members, membersStep];
 
 /** The mutants W1 to W13 of MultiPaxos with membership changes. W10 is the control. */
-export const multiPaxosMembersMutants: Catalogue = {
+export const multiPaxosMembersMutants: FaultList = {
   ...members,
   entry: 'src/multi-paxos/index.ts',
   mutants,

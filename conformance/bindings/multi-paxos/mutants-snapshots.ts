@@ -11,7 +11,7 @@ import {
 import {
   type Bound,
   boundByModels,
-  type Catalogue,
+  type FaultList,
   type Mutant,
   propertiesOf,
 } from '../../mutation/index.ts';
@@ -140,7 +140,7 @@ export const snapshotsBounds: readonly Bound[] = [
 ];
 
 /** The mutants N1 to N7 of MultiPaxos with snapshots. N7 is the control. */
-export const multiPaxosSnapshotsMutants: Catalogue = {
+export const multiPaxosSnapshotsMutants: FaultList = {
   ...snapshots,
   entry: 'src/multi-paxos/index.ts',
   mutants,

@@ -1,5 +1,5 @@
 /** Bugs in how a running server reacts to events. */
-import type { Catalogue, Mutant } from '../../mutation/index.ts';
+import type { FaultList, Mutant } from '../../mutation/index.ts';
 import { membersStep } from './mutants-members.ts';
 
 const STEP = 'src/multi-paxos/step.ts';
@@ -53,7 +53,7 @@ const mutants: readonly Mutant[] = [
 ];
 
 /** The mutants of running servers. W17 is the control. */
-export const multiPaxosStepMutants: Catalogue = {
+export const multiPaxosStepMutants: FaultList = {
   ...membersStep,
   entry: 'src/multi-paxos/index.ts',
   mutants,

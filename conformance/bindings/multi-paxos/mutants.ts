@@ -1,7 +1,7 @@
 /** Plausible bugs in an implementation of MultiPaxos, as edits to src/multi-paxos. */
 
 import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { boundByModels, type FaultList, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { type Code, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
 import { multiPaxosCore } from './core.ts';
@@ -300,7 +300,7 @@ const step = boundByModels('multi-paxos/step', (own?: Code) =>
 );
 
 /** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */
-export const multiPaxosMutants: Catalogue = {
+export const multiPaxosMutants: FaultList = {
   ...core,
   entry: 'src/multi-paxos/index.ts',
   mutants: [...paxos, ...log, ...reads],

@@ -1,7 +1,7 @@
 /** The generated mutants of src/paxos that no model catches. */
 import type { KnownMutants } from '../common/known.ts';
 
-/** The lists, by catalogue. */
+/** The known mutants of each fault list. */
 export const paxosKnown: Readonly<Record<string, KnownMutants>> = {
   paxos: {
     equivalent: [

@@ -1,6 +1,6 @@
 /** Plausible bugs in an implementation of Paxos, as edits to src/paxos. */
 import { invariants, stepProperties } from '../../../src/paxos/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { boundByModels, type FaultList, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import { configOf, deepPaxosBinding } from './extended.ts';
 
 const ACTIONS = 'src/paxos/actions.ts';
@@ -140,7 +140,7 @@ const core = boundByModels(
 );
 
 /** The mutants X1 to X12 of Paxos; X12 is the control. */
-export const paxosMutants: Catalogue = {
+export const paxosMutants: FaultList = {
   ...core,
   entry: 'src/paxos/index.ts',
   mutants,

@@ -7,7 +7,7 @@ import {
   SHORT_LOGS,
 } from '../common/known.ts';
 
-/** The lists, by catalogue. */
+/** The known mutants of each fault list. */
 export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
   'pull-raft': {
     // Only servers and programs call these.

@@ -1,6 +1,6 @@
 /** Bugs in membership changes, as changes to src/pull-raft. */
 
-import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { type Code, pullRaftBinding } from './binding.ts';
 import { pullRaftMembers } from './members.ts';
@@ -162,7 +162,7 @@ export const membersBounds: readonly Bound[] = [
 ];
 
 /** The mutants D1 to D12. D8 is the control. */
-export const pullRaftMembersMutants: Catalogue = {
+export const pullRaftMembersMutants: FaultList = {
   ...members,
   entry: 'src/pull-raft/index.ts',
   mutants,

@@ -3,7 +3,7 @@
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
 import type { Binding } from '../../runner/index.ts';
 import { bugStories } from '../common/models.ts';
 import { pullRaftArbitersBinding } from './arbiters.ts';
@@ -172,7 +172,7 @@ const arbiters = bound('pull-raft/arbiters', 30_000, (own) =>
 export const reconfigBounds: readonly Bound[] = [changes, arbiters];
 
 /** The mutants C1 to C6. C6 is the control. */
-export const pullRaftReconfigMutants: Catalogue = {
+export const pullRaftReconfigMutants: FaultList = {
   ...changes,
   entry: 'src/pull-raft/index.ts',
   mutants: ofChanges,
@@ -180,7 +180,7 @@ export const pullRaftReconfigMutants: Catalogue = {
 };
 
 /** The mutants A1 to A4. A4 is the control. */
-export const pullRaftArbitersMutants: Catalogue = {
+export const pullRaftArbitersMutants: FaultList = {
   ...arbiters,
   entry: 'src/pull-raft/index.ts',
   mutants: ofArbiters,

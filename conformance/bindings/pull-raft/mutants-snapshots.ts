@@ -1,6 +1,6 @@
 /** Bugs in snapshots and initial sync, as changes to src/pull-raft. */
 
-import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
+import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
 import { type Code, pullRaftBinding } from './binding.ts';
 import { pullRaftSync } from './snapshots.ts';
 import { pullRaftStepBinding } from './step.ts';
@@ -110,7 +110,7 @@ export const snapshotsBounds: readonly Bound[] = [
 ];
 
 /** The mutants I1 to I8. I7 is the control. */
-export const pullRaftSyncMutants: Catalogue = {
+export const pullRaftSyncMutants: FaultList = {
   ...sync,
   entry: 'src/pull-raft/index.ts',
   mutants,

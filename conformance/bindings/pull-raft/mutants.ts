@@ -13,7 +13,7 @@ import {
 import {
   type BugScenario,
   boundByModels,
-  type Catalogue,
+  type FaultList,
   type Mutant,
   type Properties,
 } from '../../mutation/index.ts';
@@ -336,7 +336,7 @@ const core = boundByModels('pull-raft', (own?: Code) => pullRaftBinding(pullRaft
 });
 
 /** The mutants P1 to P21. P16 is the control. */
-export const pullRaftMutants: Catalogue = {
+export const pullRaftMutants: FaultList = {
   ...core,
   entry: 'src/pull-raft/index.ts',
   mutants,

@@ -8,7 +8,7 @@ import {
   SHORT_LOGS,
 } from '../common/known.ts';
 
-/** The lists, by catalogue. */
+/** The known mutants of each fault list. */
 export const raftKnown: Readonly<Record<string, KnownMutants>> = {
   raft: {
     equivalent: [

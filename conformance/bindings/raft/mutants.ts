@@ -11,7 +11,7 @@ import {
 } from '../../../src/raft/index.ts';
 import {
   boundByModels,
-  type Catalogue,
+  type FaultList,
   type Mutant,
   type Properties,
 } from '../../mutation/index.ts';
@@ -591,7 +591,7 @@ const extendedStep = boundByModels('raft/extended-step', (own?: Code) =>
 );
 
 /** The mutants R1 to R56 of Raft, of which R44 is the control. */
-export const raftMutants: Catalogue = {
+export const raftMutants: FaultList = {
   ...core,
   entry: 'src/raft/index.ts',
   mutants: [...coreMutants, ...snapshotMutants, ...memberMutants, ...quorumMutants].sort((a, b) =>
@@ -601,7 +601,7 @@ export const raftMutants: Catalogue = {
 };
 
 /** The mutants R57 to R59 of running servers, of which R59 is the control. */
-export const raftStepMutants: Catalogue = {
+export const raftStepMutants: FaultList = {
   ...step,
   entry: 'src/raft/index.ts',
   mutants: stepMutants,
@@ -609,7 +609,7 @@ export const raftStepMutants: Catalogue = {
 };
 
 /** The mutants L1 to L11 of Raft with leases, of which L9 is the control. */
-export const raftLeaseMutants: Catalogue = {
+export const raftLeaseMutants: FaultList = {
   ...lease,
   entry: 'src/raft/index.ts',
   mutants: leaseMutants,
@@ -620,7 +620,7 @@ export const raftLeaseMutants: Catalogue = {
  * The mutants E1 to E11 of follower reads, chunks and retained entries, of which E11 is the
  * control.
  */
-export const raftExtendedMutants: Catalogue = {
+export const raftExtendedMutants: FaultList = {
   ...extended,
   entry: 'src/raft/index.ts',
   mutants: extendedMutants,

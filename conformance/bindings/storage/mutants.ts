@@ -1,6 +1,6 @@
 /** Bugs that storage engines had or could have, as edits to src/storage. */
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
-import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import { boundByModels, type FaultList, type Mutant, propertiesOf } from '../../mutation/index.ts';
 import {
   logFileBinding,
   logFileConfig,
@@ -193,8 +193,8 @@ const ofRaft: readonly Mutant[] = [
   },
 ];
 
-/** One catalogue for each part of storage. Each has a control. */
-export const storageMutants: readonly Catalogue[] = [
+/** One fault list for each part of storage. Each has a control. */
+export const storageMutants: readonly FaultList[] = [
   {
     ...boundByModels(
       'storage/log-file',

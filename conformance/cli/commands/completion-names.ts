@@ -2,7 +2,7 @@
  * The names of protocols, models and mutants. They are in a module of their own, because loading
  * them would delay every other completion.
  */
-import { bindings, catalogues } from '../../bindings/index.ts';
+import { bindings, faultLists } from '../../bindings/index.ts';
 import { titleOf } from '../../runner/index.ts';
 
 export { protocolNames } from '../../explorer/index.ts';
@@ -23,8 +23,8 @@ export function models(protocol: string | undefined): readonly string[] {
   ];
 }
 
-export function cataloguesOf(protocol?: string): typeof catalogues {
+export function faultListsOf(protocol?: string): typeof faultLists {
   return protocol === undefined || protocol === 'all'
-    ? catalogues
-    : catalogues.filter((c) => c.protocol.startsWith(protocol));
+    ? faultLists
+    : faultLists.filter((c) => c.protocol.startsWith(protocol));
 }

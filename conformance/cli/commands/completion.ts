@@ -127,12 +127,12 @@ export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readon
   'replay binding': async () => ['all', ...(await load()).protocols()],
   'replay --model': async ([protocol]) => (await load()).models(protocol),
   'explore subject': async () => (await load()).protocolNames(),
-  'mutate target': async () => (await load()).cataloguesOf().map((c) => c.protocol),
+  'mutate target': async () => (await load()).faultListsOf().map((c) => c.protocol),
   'mutate --model': async ([protocol]) => [
-    ...new Set((await load()).cataloguesOf(protocol).flatMap((c) => c.models.map((m) => m.name))),
+    ...new Set((await load()).faultListsOf(protocol).flatMap((c) => c.models.map((m) => m.name))),
   ],
   'mutate --only': async ([protocol]) =>
-    (await load()).cataloguesOf(protocol).flatMap((c) => c.mutants.map((m) => m.id)),
+    (await load()).faultListsOf(protocol).flatMap((c) => c.mutants.map((m) => m.id)),
   'simulate protocol': async () => [
     'all',
     ...(await import('../../../src/replica/protocols/index.ts')).PROTOCOLS,

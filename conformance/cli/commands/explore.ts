@@ -292,7 +292,7 @@ async function wantedFiles(
   return withSubjectFile(() => {
     const files = findModel(cwd, argv, spec, hasBoth ? flags : { ...flags, config });
     const functions =
-      code === undefined ? [] : functionsOf(cwd, code.catalogue, code.selected, files);
+      code === undefined ? [] : functionsOf(cwd, code.project, code.selected, files);
     return specSubject(cwd, files, functions, flags);
   }, queryOf(flags));
 }

@@ -5,7 +5,7 @@
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import { catalogues, known } from '../../bindings/index.ts';
+import { faultLists, known } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { isRaftBinding } from '../../clusters/index.ts';
 import { type MutantReport, StaleMutant } from '../../mutation/index.ts';
@@ -15,8 +15,8 @@ import {
   type MutationResult,
   protocolTargets,
   type Request,
-  runCatalogued,
   runGenerated,
+  runSeeded,
   usualModels,
   type Watcher,
 } from '../../mutation/index-node.ts';
@@ -36,14 +36,14 @@ import {
 } from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
-import { catalogueFor, chooseModels, withChosenModels } from '../../workflows/index.ts';
+import { chooseModels, projectFor, withChosenModels } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
 import type { beginShare } from '../shared/shards.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 
-export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol' | 'choice'> & {
+export type CodeFlags = Omit<Request, 'faultLists' | 'known' | 'protocol' | 'choice'> & {
   readonly config?: readonly string[];
   readonly constant?: readonly string[] | undefined;
   readonly generated?: boolean;
@@ -81,25 +81,25 @@ export async function codeJob(
   const [config, ...others] = flags.config ?? [];
   if (others.length > 0) throw usageError('--config can be repeated only for a specification');
   const options = { model: flags.model, config, constant: flags.constant };
-  const given = { ...flags, catalogues, known, protocol };
+  const given = { ...flags, faultLists, known, protocol };
   const { leftOut = [], ...request } = isBindingFile(protocol)
     ? { ...given, leftOut: [] }
     : await withChosenModels(io, given, options);
   const judge = (watcher: Watcher): Promise<MutationResult> => {
     if (isBindingFile(protocol)) return runBindingFile(io, protocol, request, options, watcher);
     return kind === 'known'
-      ? runCatalogued(request, JUDGE, watcher)
+      ? runSeeded(request, JUDGE, watcher)
       : runGenerated(protocolTargets(request), request, JUDGE, watcher);
   };
   return {
     async inputs(find) {
       if (!isBindingFile(protocol))
         return config === undefined ? [] : [{ files: [config], unknown: [] }];
-      const listed = await catalogueFor(protocol, cwd);
-      const catalogue = withChoice(listed, chooseModels(io, listed, options).choice);
+      const listed = await projectFor(protocol, cwd);
+      const project = withChoice(listed, chooseModels(io, listed, options).choice);
       return [
         await find.readByCode(cwd, protocol),
-        ...find.readByBindings(cwd, catalogue, modelsOf(catalogue)),
+        ...find.readByBindings(cwd, project, modelsOf(project)),
       ];
     },
     async run(soFar) {
@@ -180,7 +180,7 @@ async function runBindingFile(
 ): Promise<MutationResult> {
   const { cwd } = io;
   const code = request.cache && (await codeInputs(cwd, path));
-  const listed = await catalogueFor(path, cwd);
+  const listed = await projectFor(path, cwd);
   const { choice, model } = chooseModels(io, listed, options);
   const { bindings } = withChoice(listed, choice);
   if (bindings.some(isRaftBinding))
@@ -204,14 +204,14 @@ async function runBindingFile(
       isPure: false,
       exportsBindings: true,
     },
-    asked: askedOf(native, root, model),
+    asked: askedOf(native, model),
     known: {},
     bounds: native.map((binding) => ({
       ...binding,
       protocol: titleOf(binding),
       models: [
         ...binding.models,
-        ...wideModelsOf({ bindings: [binding], root }).map(({ model }) => model),
+        ...wideModelsOf({ bindings: [binding] }).map(({ model }) => model),
       ],
     })),
     code,
@@ -246,12 +246,8 @@ function ownCaveats(
  * property-based tests get only the mutants that have survived the others.
  * @throws TlaError `usage`
  */
-function askedOf(
-  bindings: readonly AnyBinding[],
-  root: string,
-  name: string | undefined,
-): readonly Asked[] {
-  const selected = selectWithWide({ bindings, root }, name, 'exhaustive');
+function askedOf(bindings: readonly AnyBinding[], name: string | undefined): readonly Asked[] {
+  const selected = selectWithWide({ bindings }, name, 'exhaustive');
   return bindings.flatMap((binding) => {
     const own = selected.filter((one) => one.binding === binding);
     const names = (isWide: boolean): readonly string[] =>

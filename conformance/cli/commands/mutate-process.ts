@@ -1,5 +1,5 @@
 /** The work of the processes in which `lockstep mutate` judges mutants of code. */
-import { catalogues } from '../../bindings/index.ts';
+import { faultLists } from '../../bindings/index.ts';
 import {
   endOf,
   linkInProtocol,
@@ -11,7 +11,7 @@ import { mutantWorker } from '../../mutation/index-node.ts';
 import { hostedExplorer } from '../../runner/index-node.ts';
 
 export const work: ReturnType<typeof mutantWorker> = mutantWorker(
-  catalogues,
+  faultLists,
   ({ protocol, id, choice }, model, kept, subject, way) => {
     // The page has only the models that the protocols list.
     if (id === undefined || choice !== undefined || !protocolNames().includes(protocol))

@@ -5,12 +5,12 @@
 
 import { basename, join } from 'node:path';
 import { Option } from 'commander';
-import { catalogues } from '../../bindings/index.ts';
+import { faultLists } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { KINDS, type Kind } from '../../mutation/index.ts';
 import {
-  cataloguesOf,
+  faultListsOf,
   type ModelSetup,
   mutateSpecification,
   type SpecRequest,
@@ -30,10 +30,10 @@ import {
 import { counted, stopwatch } from '../../support/index.ts';
 import { inOrder } from '../../support/index-node.ts';
 import {
-  catalogueFor,
   findModels,
   type NamedModel,
   namesSpecification,
+  projectFor,
 } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host, Io } from '../shared/host.ts';
@@ -224,10 +224,10 @@ async function subjectOf(io: Io, argument: string, { config, model }: SpecFlags)
 }
 
 async function smallAndDefault(cwd: string, file: string): Promise<readonly ModelFiles[]> {
-  const catalogue = await catalogueFor(file, cwd);
-  return modelsOf(catalogue)
+  const project = await projectFor(file, cwd);
+  return modelsOf(project)
     .filter(({ model }) => model.size === 'small' || model.size === 'default')
-    .map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) }));
+    .map((one) => ({ name: one.model.name, ...pathsOf(project, one, cwd) }));
 }
 
 const moduleOf = (path: string): string => basename(path, '.tla').replace(/^MC|Bug$/g, '');
@@ -238,7 +238,7 @@ function protocolModels(
   protocol: string,
   name: string | undefined,
 ): readonly ModelFiles[] {
-  const specs = cataloguesOf({ catalogues, protocol }).map(({ spec }) => spec);
+  const specs = faultListsOf({ faultLists, protocol }).map(({ spec }) => spec);
   const modules = [...new Set(specs.map(moduleOf))];
   const correct = [...new Set(specs.map((spec) => join(packageRoot(), spec, '..')))].flatMap(
     (folder) =>

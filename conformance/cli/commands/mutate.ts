@@ -4,7 +4,7 @@
  */
 
 import { type Command, Option } from 'commander';
-import { catalogues } from '../../bindings/index.ts';
+import { faultLists } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import {
   BINDING_FILES,
@@ -63,7 +63,7 @@ export function registerMutate(program: Command, host: Host): void {
     )
     .argument(
       '[target]',
-      `${MODEL_NAMES} (${catalogues.map((c) => c.protocol).join(', ')}); or all. For a module or a configuration, the specification is mutated (default: the project's bindings; in Lockstep's repository, all)`,
+      `${MODEL_NAMES} (${faultLists.map((c) => c.protocol).join(', ')}); or all. For a module or a configuration, the specification is mutated (default: the project's bindings; in Lockstep's repository, all)`,
     )
     .addOption(
       new Option('--only <ids>', 'plant only these mutants, such as X1,X2')
@@ -200,11 +200,9 @@ async function defaultTarget(
   const { cwd } = io;
   const file = bindingFileIn(cwd);
   if (file !== undefined) return `./${file}`;
-  const isCatalogued = catalogues.some(({ mutants }) =>
-    mutants.some(({ id }) => only?.includes(id)),
-  );
+  const isSeeded = faultLists.some(({ mutants }) => mutants.some(({ id }) => only?.includes(id)));
   // A binding's mutants need no --generated, so with it the ids name those of a protocol.
-  if (isCatalogued || (only !== undefined && generated === true) || isInLockstep(cwd)) return 'all';
+  if (isSeeded || (only !== undefined && generated === true) || isInLockstep(cwd)) return 'all';
 
   const found = await onlyBinding(io);
   if (found !== undefined) return found;
@@ -279,7 +277,7 @@ function outputOf(
     const run = { ...found, ...judged };
     return { text: shown(run, specDocument, specText), report: () => specReport(run) };
   }
-  // A bug of a catalogue that does not load is a mistake in the catalogue, so it stays undecided.
+  // A bug of a fault list that does not load is a mistake in the fault list, so it stays undecided.
   const reports = found.reports.filter((r) => found.kind === 'known' || r.unloadable !== true);
   const run = { ...found, ...judged, reports, noProgram: found.reports.length - reports.length };
   const text =

@@ -18,12 +18,12 @@ import {
 import { anySeed } from '../../support/index.ts';
 import { isRegularFile, lockstepCommand } from '../../support/index-node.ts';
 import {
-  catalogueFor,
   chooseForReplay,
   findBindingOf,
   findCode,
   isProtocol,
   namesSpecification,
+  projectFor,
   protocolList,
 } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
@@ -150,11 +150,11 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
       ? { ...host, argv: [...host.argv, '--seed', String(chosen)] }
       : host;
   try {
-    const listed = await catalogueFor(argument, io.cwd);
+    const listed = await projectFor(argument, io.cwd);
     const { choice, ...model } = chooseForReplay(io, listed, flags, true);
-    const catalogue = withChoice(listed, choice);
+    const project = withChoice(listed, choice);
     const options = { ...flags, ...model, seed: chosen };
-    const { remove, ...found } = await generateTraces(catalogue, io.cwd, options, {
+    const { remove, ...found } = await generateTraces(project, io.cwd, options, {
       showing(text, work) {
         const line = statusLine(io, () => [text]);
         line.show();
@@ -165,7 +165,7 @@ async function replay(host: Host, args: readonly string[], typed: ReplayFlags): 
     });
     let code: number | undefined;
     try {
-      // The names of unlisted models exist only in the chosen catalogue, so the options stay.
+      // The names of unlisted models exist only in the chosen project, so the options stay.
       const pinned =
         choice?.models === undefined
           ? { ...(model.config === undefined && model), ...found }

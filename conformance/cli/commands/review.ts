@@ -159,8 +159,8 @@ async function withBinding(
 /** The files of bindings below the folder, or none if the default file is the only one. */
 async function projectFiles({ io, argv }: Host): Promise<readonly string[]> {
   const usual = defaultEntryIn(io.cwd);
-  const isOwn = isInLockstep(io.cwd) || usual !== bindingFileIn(io.cwd);
-  if (isOwn || namesPartOfUsualBinding(io.cwd, argv)) return [];
+  const hasOneFile = isInLockstep(io.cwd) || usual !== bindingFileIn(io.cwd);
+  if (hasOneFile || namesPartOfUsualBinding(io.cwd, argv)) return [];
   const found = bindingsBelow(io.cwd);
   if (isOnlyUsualBinding(io, found)) return [];
 

@@ -6,10 +6,10 @@ import { dirname, resolve } from 'node:path';
 import { loadModule, orUndefined } from '../../checker/index.ts';
 import { codeInputs } from '../../mutation/index-node.ts';
 import {
-  type Catalogue,
   findSpec,
   importsIn,
   isLive,
+  type Project,
   pathsOf,
   Resolver,
   readsData,
@@ -87,16 +87,16 @@ export async function readByCode(cwd: string, path: string): Promise<Read> {
 /** The models of a user's bindings, and the files that the commands of their programs name. */
 export function readByBindings(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   selected: readonly Selected[],
 ): readonly Read[] {
-  const models = selected.flatMap((one) => orUndefined(() => pathsOf(catalogue, one, cwd)) ?? []);
-  const commands = catalogue.bindings.flatMap((binding) =>
+  const models = selected.flatMap((one) => orUndefined(() => pathsOf(project, one, cwd)) ?? []);
+  const commands = project.bindings.flatMap((binding) =>
     isLive(binding) && binding.live.command ? [binding.live.command] : [],
   );
   // A compiled program differs between platforms, so only the arguments count.
   const programs = commands.map((words) => ({
-    files: words.slice(1).map((word) => resolve(catalogue.root, word)),
+    files: words.slice(1).map((word) => resolve(project.root, word)),
     unknown: [`the program that "${words.join(' ')}" runs`],
   }));
   return [readByModels(cwd, models), ...programs];

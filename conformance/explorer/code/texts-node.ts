@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { type Catalogue, filesOf, type Mutant, mutate, StaleMutant } from '../../mutation/index.ts';
+import { type FaultList, filesOf, type Mutant, mutate, StaleMutant } from '../../mutation/index.ts';
 import { type Compiler, importsOf, loadCompiler } from '../../mutation/index-node.ts';
 import type { Texts } from '../api/host.ts';
 import {
@@ -22,7 +22,7 @@ import {
  * The protocols' TypeScript and compiled JavaScript by path, and the patches of their mutants.
  * @throws MutationSetupError
  */
-export async function codeTexts(root: string, catalogues: readonly Catalogue[]): Promise<Texts> {
+export async function codeTexts(root: string, faultLists: readonly FaultList[]): Promise<Texts> {
   const ts = loadCompiler();
   const texts = new Map<string, string>();
   const visit = (path: string): void => {
@@ -33,7 +33,7 @@ export async function codeTexts(root: string, catalogues: readonly Catalogue[]):
     for (const name of importsOf(ts, text))
       if (name.startsWith('.')) visit(posix.join(posix.dirname(path), name));
   };
-  for (const { protocol, entry, mutants } of catalogues) {
+  for (const { protocol, entry, mutants } of faultLists) {
     visit(entry);
     for (const mutant of mutants)
       texts.set(patchesPath(protocol, mutant.id), JSON.stringify(patchesIfAny(ts, texts, mutant)));

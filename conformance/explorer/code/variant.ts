@@ -68,7 +68,7 @@ export class Variant {
    */
   private seen: Map<string, boolean> = new Map();
 
-  /** @param texts the output of `codeTexts` @param protocol the name in its catalogue of mutants */
+  /** @param texts the output of `codeTexts` @param protocol the name in its fault list */
   constructor(texts: Texts, protocol: string, mutant: Mutant | undefined) {
     this.texts = texts;
     this.mutant = mutant;

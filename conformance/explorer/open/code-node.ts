@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { compileProgram, loadModel, plainLayout, usageError } from '../../checker/index.ts';
 import { codePlace, definitionEnd, definitionsIn } from '../../runner/index.ts';
 import {
-  type Catalogue,
+  type Project,
   parsePlace,
   type Selected,
   type SpecFiles,
@@ -53,7 +53,7 @@ function functionLines(text: string, file: string): readonly number[] {
 /** The functions that a binding's `source` names for the actions of its specification. */
 export function functionsOf(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   { binding }: Selected,
   { spec, config, read }: SpecFiles,
 ): readonly UserFunction[] {
@@ -63,8 +63,8 @@ export function functionsOf(
   return [...new Set(instances.map(({ name }) => name))].flatMap((action) => {
     // A pure binding may know an action only by another name.
     const source = attempt(() => binding.open((typed) => typed.source(action)));
-    const place = source?.file ? codePlace(source, sourceReader(catalogue), action) : '';
+    const place = source?.file ? codePlace(source, sourceReader(project), action) : '';
     if (parsePlace(place).line === undefined) return [];
-    return functionAt(cwd, shownPath(catalogue, place, cwd), action);
+    return functionAt(cwd, shownPath(project, place, cwd), action);
   });
 }

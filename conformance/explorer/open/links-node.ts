@@ -125,14 +125,14 @@ export function onlyWay({ spec, config, read }: SpecFiles, steps: number): At {
 }
 
 /**
- * The machine that the explorer would use. It includes the code only for Lockstep's own protocols.
+ * The machine that the explorer would use. It can show only the code that it contains.
  */
 export function machineFor<S, A extends Tagged>(
   program: Program,
   binding: OpenBinding<S, A>,
-  isOwn: boolean,
+  showsCode: boolean,
 ): Machine<State> {
-  return isOwn && isPure(binding)
+  return showsCode && isPure(binding)
     ? new CodeMachine(program, {
         binding,
         telling: binding,

@@ -1,7 +1,7 @@
 /** Finds the protocols and trace logs that `lockstep explore` opens. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, posix, resolve } from 'node:path';
-import { bindings, catalogues } from '../../bindings/index.ts';
+import { bindings, faultLists } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isFolder, readTextFile } from '../../support/index-node.ts';
@@ -22,7 +22,7 @@ export function storyLink(id: string, hasRule: boolean): string {
 }
 
 export function protocolNames(): readonly string[] {
-  return catalogues.map(({ protocol }) => protocol);
+  return faultLists.map(({ protocol }) => protocol);
 }
 
 /**
@@ -40,9 +40,9 @@ export function protocolLink(
     return protocolLink(posix.dirname(model), posix.basename(model), mutant);
   const binding = bindings.find((b) => titleOf(b) === name);
   if (binding === undefined) return undefined;
-  const catalogue = catalogues.find(({ protocol }) => protocol === name);
-  const models = [...new Set([...binding.models, ...(catalogue?.models ?? [])].map((m) => m.name))];
-  const ids = catalogue?.mutants.map(({ id }) => id) ?? [];
+  const faultList = faultLists.find(({ protocol }) => protocol === name);
+  const models = [...new Set([...binding.models, ...(faultList?.models ?? [])].map((m) => m.name))];
+  const ids = faultList?.mutants.map(({ id }) => id) ?? [];
   if (mutant !== undefined && !ids.includes(mutant))
     throw usageError(`${name} has no mutant ${mutant}; there are: ${ids.join(', ')}`);
   if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;

@@ -1,6 +1,6 @@
 /** The built-in protocols, with their models and mutants. */
-import { bindings, catalogues } from '../../bindings/index.ts';
-import type { Catalogue, Mutant } from '../../mutation/index.ts';
+import { bindings, faultLists } from '../../bindings/index.ts';
+import type { FaultList, Mutant } from '../../mutation/index.ts';
 import {
   type AnyBinding,
   type BoundModel,
@@ -36,7 +36,7 @@ export interface Protocol {
   readonly name: string;
   readonly title: string;
   readonly binding: AnyBinding;
-  readonly catalogue: Catalogue;
+  readonly faultList: FaultList;
 }
 
 /**
@@ -45,10 +45,10 @@ export interface Protocol {
  */
 const protocols: readonly Protocol[] = bindings.flatMap((binding) => {
   const name = titleOf(binding);
-  const catalogue = catalogues.find((c) => c.protocol === name);
-  return binding.relation === 'refines' || catalogue === undefined
+  const faultList = faultLists.find((c) => c.protocol === name);
+  return binding.relation === 'refines' || faultList === undefined
     ? []
-    : [{ name, title: TITLES[name] ?? name, binding, catalogue }];
+    : [{ name, title: TITLES[name] ?? name, binding, faultList }];
 });
 
 export function protocolOf(name: string): Protocol {
@@ -60,18 +60,18 @@ export function protocolOf(name: string): Protocol {
   return found;
 }
 
-export function mutantOf({ name, catalogue }: Protocol, id: string): Mutant {
-  const found = catalogue.mutants.find((m) => m.id === id);
+export function mutantOf({ name, faultList }: Protocol, id: string): Mutant {
+  const found = faultList.mutants.find((m) => m.id === id);
   if (found === undefined)
     throw new Error(
-      `${name} has no mutant ${id}; there are: ${catalogue.mutants.map((m) => m.id).join(', ')}`,
+      `${name} has no mutant ${id}; there are: ${faultList.mutants.map((m) => m.id).join(', ')}`,
     );
   return found;
 }
 
 export function listed(texts: Texts): Library['protocols'] {
   return protocols.map((protocol) => {
-    const { name, title, binding, catalogue } = protocol;
+    const { name, title, binding, faultList } = protocol;
     const manifest = manifestOf(texts, binding.spec).models;
     const describe = ({
       name: model,
@@ -85,18 +85,18 @@ export function listed(texts: Texts): Library['protocols'] {
       name,
       title,
       models: binding.models.map(describe),
-      mutants: catalogue.mutants.map((m) => aboutMutant(protocol, manifest, m)),
+      mutants: faultList.mutants.map((m) => aboutMutant(protocol, manifest, m)),
     };
   });
 }
 
 function aboutMutant(
-  { binding, catalogue }: Protocol,
+  { binding, faultList }: Protocol,
   manifest: Manifest['models'],
   { id, title, why, reports = [], breaks, story, model }: Mutant,
 ): AboutMutant {
   const inFolder = (config: string): string => joined(folderOf(binding.spec), config);
-  const shown = [...catalogue.models, ...binding.models, ...manifest].find(
+  const shown = [...faultList.models, ...binding.models, ...manifest].find(
     (m) => inFolder(m.config) === story?.config,
   );
   return {
@@ -115,11 +115,11 @@ function aboutMutant(
  */
 export function filesOf(
   texts: Texts,
-  { name, binding, catalogue }: Protocol,
+  { name, binding, faultList }: Protocol,
   model: string,
 ): { readonly spec: string; readonly config: string } {
   const folder = folderOf(binding.spec);
-  const bound = [...binding.models, ...catalogue.models].find((m) => m.name === model);
+  const bound = [...binding.models, ...faultList.models].find((m) => m.name === model);
   if (bound !== undefined)
     return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
   const other = manifestOf(texts, binding.spec).models.find((m) => m.name === model);

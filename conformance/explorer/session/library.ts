@@ -124,8 +124,8 @@ async function openModel(
   if (mutant === undefined && !isCorrect && right.replacements.length < written.replacements.length)
     return alone();
   const program = programOf(module, right);
-  const opened = await protocol.catalogue.subject(async () =>
-    variant.load(protocol.catalogue.entry),
+  const opened = await protocol.faultList.subject(async () =>
+    variant.load(protocol.faultList.entry),
   );
   return opened.open(
     <S, A extends Tagged>({ original, mutant: telling }: Mutated<S, A>): Session => {

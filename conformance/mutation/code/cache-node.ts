@@ -9,7 +9,7 @@ import {
   inputsOf,
   type ResultCache,
 } from '../../support/index-node.ts';
-import type { Bound, Mutant } from '../catalogue.ts';
+import type { Bound, Mutant } from '../fault-list.ts';
 import type { MutantReport } from '../verdict.ts';
 import { loadCompiler, type Sources } from './sources-node.ts';
 

@@ -7,7 +7,13 @@ import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { KeptProgram, withoutProperties } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding, type LockstepProgress, titleOf } from '../../runner/index.ts';
+import {
+  type AnyBinding,
+  anyBinding,
+  type LockstepProgress,
+  type Rigour,
+  titleOf,
+} from '../../runner/index.ts';
 import {
   bindingsIn,
   checkBinding,
@@ -21,7 +27,7 @@ import {
 } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import type { JobContext } from '../../support/index-node.ts';
-import type { AnySubject, Bound, Catalogue } from '../catalogue.ts';
+import type { AnySubject, Bound, FaultList } from '../fault-list.ts';
 import { type Finding, findingOf, judge } from './judge.ts';
 import type { ChildAnswer, ChildMessage, Job } from './run-node.ts';
 import { SWITCH } from './schemata.ts';
@@ -68,7 +74,7 @@ type Linker = (
   way: Finding['way'],
 ) => string | undefined;
 
-/** The mutated code, bound to its specification. Only a catalogue provides a `subject`. */
+/** The mutated code, bound to its specification. Only a fault list provides a `subject`. */
 interface Loaded {
   readonly binding: AnyBinding;
   readonly subject?: AnySubject;
@@ -76,7 +82,7 @@ interface Loaded {
 
 async function load(
   job: Job,
-  catalogues: readonly Catalogue[],
+  faultLists: readonly FaultList[],
   shadows: Shadows | undefined,
 ): Promise<Loaded> {
   if (job.exportsBindings) {
@@ -86,14 +92,14 @@ async function load(
     if (binding === undefined) throw new Error(`there is no binding ${job.protocol}`);
     return { binding };
   }
-  const catalogue = catalogues
+  const faultList = faultLists
     .flatMap((c): readonly Bound[] => [c, ...(c.others ?? [])])
     .find((c) => c.protocol === job.protocol);
-  if (catalogue === undefined) throw new Error(`there are no mutants of ${job.protocol}`);
-  const subject = await catalogue.subject(async () =>
+  if (faultList === undefined) throw new Error(`there are no mutants of ${job.protocol}`);
+  const subject = await faultList.subject(async () =>
     shadows === undefined ? import(job.url) : shadows.module(await import(job.url)),
   );
-  const { spec, models } = catalogue;
+  const { spec, models } = faultList;
   return {
     binding: { ...subject.open(({ mutant }) => anyBinding(mutant)), spec, models },
     subject,
@@ -103,14 +109,14 @@ async function load(
 async function judgeMutant(
   job: Job,
   parent: Parent,
-  catalogues: readonly Catalogue[],
+  faultLists: readonly FaultList[],
   explorerOf: Linker,
 ): Promise<void> {
   const { together, breaks } = job;
   parent.send({ k: 'alive' });
   const shadows = together && new Shadows(together);
   Reflect.set(globalThis, SWITCH, shadows?.switch);
-  const { binding, subject } = await load(job, catalogues, shadows).catch((error: unknown) => {
+  const { binding, subject } = await load(job, faultLists, shadows).catch((error: unknown) => {
     throw new Unloadable(messageOf(error));
   });
   const story =
@@ -123,8 +129,9 @@ async function judgeMutant(
     onProgress: (p: LockstepProgress) => void,
   ): Promise<Finding> => {
     const { name, walks } = selected.model;
-    const options = { walks, isShipped: subject !== undefined, onProgress };
-    // A bug of the catalogue is also explained, by the property that it violates and by a link to
+    const rigour: Rigour = subject === undefined ? 'full' : 'light';
+    const options = { walks, rigour, onProgress };
+    // A bug of the fault list is also explained, by the property that it violates and by a link to
     // the explorer.
     if (subject !== undefined && job.id !== undefined) {
       const { way, ...finding } = judge(kept, subject, { ...options, breaks, story });
@@ -140,7 +147,7 @@ async function judgeMutant(
         model: kept.model,
         program: () => kept,
         root: job.root,
-        isShipped: options.isShipped,
+        rigour,
       },
       { skips: ['properties'], audit: 'off' },
       { onProgress },
@@ -149,8 +156,7 @@ async function judgeMutant(
   };
   const chosen = job.choice?.models?.filter(({ title }) => title === job.protocol);
   const bindings = [{ ...binding, models: chosen?.map(({ model }) => model) ?? binding.models }];
-  const catalogue = { bindings, root: job.root };
-  const models = [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
+  const models = [...modelsOf({ bindings }), ...wideModelsOf({ bindings })];
   for (const name of job.models) {
     const selected = models.find(({ model }) => model.name === name);
     if (selected === undefined) throw new Error(`${job.protocol} has no model ${name}`);
@@ -183,7 +189,7 @@ function stubbable(): readonly unknown[] {
 
 /** Returns the `work` function of the pool's processes. */
 export function mutantWorker(
-  catalogues: readonly Catalogue[],
+  faultLists: readonly FaultList[],
   explorerOf: Linker,
 ): (job: Job, parent: Parent) => Promise<ChildAnswer> {
   const globals = stubbable();
@@ -200,7 +206,7 @@ export function mutantWorker(
   return async (job, parent) => {
     folder = job.folder;
     try {
-      await judgeMutant(job, parent, catalogues, explorerOf);
+      await judgeMutant(job, parent, faultLists, explorerOf);
       return { isReusable: isReusable() };
     } catch (error) {
       return {

@@ -3,7 +3,7 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { Random } from '../../checker/index.ts';
 import { CodeHash } from '../../runner/index.ts';
-import type { ConsequenceLimits, Properties } from '../catalogue.ts';
+import type { ConsequenceLimits, Properties } from '../fault-list.ts';
 import type { Violation } from '../verdict.ts';
 
 /** The state where a search starts, and its distance from an initial state. */

@@ -1,8 +1,8 @@
 /** Generates mutants by making every possible small change to the syntax trees of a project. */
 
 import type { Node, SourceFile } from 'typescript';
-import type { Bug } from '../catalogue.ts';
 import type { Span, TextEdit } from '../edit.ts';
+import type { Bug } from '../fault-list.ts';
 import { changeHash } from '../verdict.ts';
 import { isAssigned, memberName, wholeChain } from './forms.ts';
 import { mappingsIn } from './mapping.ts';

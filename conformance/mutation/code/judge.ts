@@ -15,7 +15,7 @@ import {
   typedAs,
 } from '../../runner/index.ts';
 import { messageOf } from '../../support/index.ts';
-import type { AnySubject, Subject } from '../catalogue.ts';
+import type { AnySubject, Subject } from '../fault-list.ts';
 import type { MutantReport, Violation } from '../verdict.ts';
 import { consequence, type Start } from './consequence.ts';
 

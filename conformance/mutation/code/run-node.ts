@@ -5,7 +5,7 @@ import { whyUnproved } from '../../runner/index.ts';
 import type { ModelChoice } from '../../runner/index-node.ts';
 import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
 import { POLL_MS, Pool, type PoolWorker } from '../../support/index-node.ts';
-import type { BugScenario, Mutant } from '../catalogue.ts';
+import type { BugScenario, Mutant } from '../fault-list.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import type { MutantCache } from './cache-node.ts';
 import type { Finding } from './judge.ts';
@@ -17,7 +17,7 @@ export interface MutationOptions {
   readonly protocol: string;
   /** The folder that the paths of the sources and the specifications are relative to. */
   readonly root: string;
-  /** Whether the entry module exports the bindings. Otherwise a catalogue binds its exports. */
+  /** Whether the entry module exports the bindings. Otherwise a fault list binds its exports. */
   readonly exportsBindings?: boolean;
   /** The module whose `work` function performs a `Job`. */
   readonly program: URL;
@@ -167,7 +167,7 @@ export interface Job {
   readonly choice?: ModelChoice | undefined;
   readonly breaks: string;
   readonly story: BugScenario | undefined;
-  /** The id of a catalogued mutant. A generated mutant has none here. */
+  /** The id of a seeded fault. A generated mutant has none here. */
   readonly id: string | undefined;
   readonly root: string;
   readonly exportsBindings: boolean;

@@ -1,6 +1,6 @@
 /**
  * Selects and runs the mutants of the code that `lockstep mutate` asks for: bugs from the
- * catalogues, or generated mutants.
+ * fault lists, or generated mutants.
  */
 
 import { readFileSync } from 'node:fs';
@@ -10,15 +10,15 @@ import { isDefault, type Limited } from '../../runner/index.ts';
 import { type ModelChoice, type Place, packageRoot } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
+import { changedLines } from '../changes-node.ts';
+import { locate } from '../edit.ts';
 import {
   type Bound,
-  type Catalogue,
+  type FaultList,
   type KnownMutants,
   type Mutant,
   modelsFor,
-} from '../catalogue.ts';
-import { changedLines } from '../changes-node.ts';
-import { locate } from '../edit.ts';
+} from '../fault-list.ts';
 import { type MutantReport, untriedReport } from '../verdict.ts';
 import { mutantCache } from './cache-node.ts';
 import { functionOf, type GeneratedMutant } from './generate.ts';
@@ -29,8 +29,8 @@ import {
   aliveReport,
   type Generated,
   generateAll,
-  type Project,
-  projectOf,
+  type MutatedCode,
+  mutatedCodeOf,
   survey,
 } from './survey-node.ts';
 
@@ -38,7 +38,7 @@ import {
 export interface Request {
   /** Limits generated mutants to these files. */
   readonly files?: readonly string[] | undefined;
-  readonly catalogues: readonly Catalogue[];
+  readonly faultLists: readonly FaultList[];
   /** The mutants that no model catches, by protocol. */
   readonly known: Readonly<Record<string, KnownMutants>>;
   readonly protocol?: string | undefined;
@@ -55,7 +55,7 @@ export interface Request {
 
 export interface MutationResult {
   readonly reports: readonly MutantReport[];
-  /** For each catalogue, its generated mutants and the ones in functions that no model runs. */
+  /** For each fault list, its generated mutants and the ones in functions that no model runs. */
   readonly generated: readonly {
     readonly all: readonly GeneratedMutant[];
     readonly elsewhere: readonly GeneratedMutant[];
@@ -84,17 +84,17 @@ export interface Watcher {
   onReport(report: MutantReport): void;
 }
 
-/** The catalogues of the requested protocol and of its parts. */
-export function cataloguesOf({
-  catalogues,
+/** The fault lists of the requested protocol and of its parts. */
+export function faultListsOf({
+  faultLists,
   protocol = 'all',
-}: Pick<Request, 'catalogues' | 'protocol'>): readonly Catalogue[] {
-  const chosen = catalogues.filter(
+}: Pick<Request, 'faultLists' | 'protocol'>): readonly FaultList[] {
+  const chosen = faultLists.filter(
     (c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`),
   );
   if (chosen.length === 0)
     throw usageError(
-      `There are no mutants of ${protocol}; these protocols have mutants: ${catalogues.map((c) => c.protocol).join(', ')}. For your own code, name a file such as ./binding.ts`,
+      `There are no mutants of ${protocol}; these protocols have mutants: ${faultLists.map((c) => c.protocol).join(', ')}. For your own code, name a file such as ./binding.ts`,
     );
   return chosen;
 }
@@ -133,42 +133,42 @@ function inFiles(
 }
 
 /**
- * Plants the bugs of the catalogues. Without `--model`, each bug is tried in its own model, then in
+ * Plants the bugs of the fault lists. Without `--model`, each bug is tried in its own model, then in
  * the small models, then in the default ones.
  * @param program the process that judges mutants
  * @throws StaleMutant, MutationSetupError, TlaError `usage`
  */
-export async function runCatalogued(
+export async function runSeeded(
   request: Request,
   program: URL,
   watcher: Watcher,
 ): Promise<MutationResult> {
   const { only, model, shard, workers, cache, choice } = request;
-  const chosen = cataloguesOf(request);
+  const chosen = faultListsOf(request);
   const ids = chosen.flatMap((c) => c.mutants.map((m) => m.id));
   const unknown = only?.filter((id) => !ids.includes(id)) ?? [];
   if (unknown.length > 0)
     throw usageError(`There is no mutant ${unknown.join(', ')}; there are: ${ids.join(', ')}`);
   const mine = new Set(shareOf(only ?? ids, shard));
-  const selections = chosen.flatMap((catalogue) => {
-    const mutants = catalogue.mutants.filter((m) => mine.has(m.id));
+  const selections = chosen.flatMap((faultList) => {
+    const mutants = faultList.mutants.filter((m) => mine.has(m.id));
     return mutants.length === 0
       ? []
-      : [{ catalogue, mutants, usual: usualModels(catalogue, model) }];
+      : [{ faultList, mutants, usual: usualModels(faultList, model) }];
   });
   const all = selections.flatMap(({ mutants }) => mutants);
   watcher.onSelected(all.length);
   const reports: MutantReport[] = [];
-  for (const { catalogue, mutants, usual } of selections) {
+  for (const { faultList, mutants, usual } of selections) {
     if (watcher.signal.aborted) {
       reports.push(...mutants.map((mutant) => untriedReport(mutant, INTERRUPTED)));
       continue;
     }
-    const sources = await readSources(packageRoot(), catalogue);
+    const sources = await readSources(packageRoot(), faultList);
     const found = await runMutants({
-      protocol: catalogue.protocol,
+      protocol: faultList.protocol,
       sources,
-      cache: cache && mutantCache(cache, sources, { bounds: [catalogue], choice }),
+      cache: cache && mutantCache(cache, sources, { bounds: [faultList], choice }),
       choice,
       root: packageRoot(),
       program,
@@ -198,7 +198,7 @@ export async function runCatalogued(
  * catches.
  */
 export interface Target {
-  readonly project: Project;
+  readonly project: MutatedCode;
   readonly asked: readonly Asked[];
   readonly known: KnownMutants;
   /** For `--cache`: the bindings that `asked` names, and the inputs of a user's code. */
@@ -215,13 +215,13 @@ const NOT_COMPARED = /\/(decode|invariants|progress)\.ts$/;
 
 /** The requested protocols of Lockstep. @throws TlaError `usage` */
 export function protocolTargets(request: Request): readonly Target[] {
-  return cataloguesOf(request)
+  return faultListsOf(request)
     .filter(({ beside }) => beside === undefined)
-    .map((catalogue) => ({
-      project: projectOf(packageRoot(), catalogue),
-      asked: askedOf(catalogue, request.model),
-      known: request.known[catalogue.protocol] ?? {},
-      bounds: [catalogue, ...(catalogue.others ?? [])],
+    .map((faultList) => ({
+      project: mutatedCodeOf(packageRoot(), faultList),
+      asked: askedOf(faultList, request.model),
+      known: request.known[faultList.protocol] ?? {},
+      bounds: [faultList, ...(faultList.others ?? [])],
       untriedFiles: NOT_COMPARED,
       shown: (file) => file,
     }));
@@ -313,7 +313,7 @@ export async function runGenerated(
   };
 }
 
-/** The line that a bug of a catalogue changes. */
+/** The line that a bug of a fault list changes. */
 function mutatedLine(mutant: Mutant): Place {
   const file = join(packageRoot(), mutant.file);
   const text = readFileSync(file, 'utf8');
@@ -340,12 +340,12 @@ export function usualModels(
  * The models of a protocol, and of the other bindings of its code. If both have a model with the
  * given name, the protocol's own is used.
  */
-function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked[] {
-  const all: readonly Bound[] = [catalogue, ...(catalogue.others ?? [])];
+function askedOf(faultList: FaultList, name: string | undefined): readonly Asked[] {
+  const all: readonly Bound[] = [faultList, ...(faultList.others ?? [])];
   const used =
     name === undefined
       ? all
-      : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
+      : [all.find((b) => b.models.some((m) => m.name === name)) ?? faultList];
   return used.map((bound) => {
     const { protocol } = bound;
     return {

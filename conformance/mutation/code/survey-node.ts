@@ -6,7 +6,7 @@
 
 import type { Limited } from '../../runner/index.ts';
 import { INTERRUPTED, sumOf } from '../../support/index.ts';
-import type { Catalogue, Mutant } from '../catalogue.ts';
+import type { FaultList, Mutant } from '../fault-list.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import { functionOf, type GeneratedMutant, generate, type Scope } from './generate.ts';
 import { type MutationOptions, runMutants } from './run-node.ts';
@@ -20,11 +20,11 @@ import {
 } from './sources-node.ts';
 
 /** The code to mutate, and how it is bound. */
-export interface Project extends Scope, Entry {
+export interface MutatedCode extends Scope, Entry {
   /** The folder that the paths of the sources are relative to. */
   readonly root: string;
   /**
-   * Whether the entry module exports the bindings. Otherwise a catalogue binds its pure functions,
+   * Whether the entry module exports the bindings. Otherwise a fault list binds its pure functions,
    * which allows shadow calls.
    */
   readonly exportsBindings: boolean;
@@ -36,22 +36,22 @@ export interface Project extends Scope, Entry {
  */
 const NOT_MUTATED = /\/(history|sources)\.ts$/;
 
-/** The code of a catalogue is the folder of its entry. */
-export function projectOf(root: string, { entry }: Pick<Catalogue, 'entry'>): Project {
+/** The code of a fault list is the folder of its entry. */
+export function mutatedCodeOf(root: string, { entry }: Pick<FaultList, 'entry'>): MutatedCode {
   const folder = entry.slice(0, entry.lastIndexOf('/') + 1);
   const isMutated = (file: string): boolean => file.startsWith(folder) && !NOT_MUTATED.test(file);
   return { root, entry, isMutated, isPure: true, exportsBindings: false };
 }
 
 export interface Generated {
-  readonly project: Project;
+  readonly project: MutatedCode;
   readonly sources: Sources;
   readonly compiler: Compiler;
   readonly mutants: readonly GeneratedMutant[];
 }
 
 /** Generates all mutants of a project. @throws MutationSetupError */
-export async function generateAll(project: Project): Promise<Generated> {
+export async function generateAll(project: MutatedCode): Promise<Generated> {
   const sources = await readSources(project.root, { ...project, limitsLoops: true });
   const compiler = loadCompiler();
   return { project, sources, compiler, mutants: generate(compiler, sources, project) };

@@ -35,13 +35,14 @@ import {
   stopped,
   stoppedResult,
 } from '../compare/result.ts';
+import type { Rigour } from '../compare/rigour.ts';
 import { DEFAULT_SEED, searchWaiting } from '../compare/search.ts';
 import type { Sides } from '../compare/sides.ts';
 import { UnfitValue } from '../compare/unfit-value.ts';
 import { sidesOf } from '../kinds.ts';
 import { withAcceptance } from '../notes/caveats.ts';
 import { acceptanceOf } from '../project/acceptance.ts';
-import type { Selected } from '../project/catalogue.ts';
+import type { Selected } from '../project/project.ts';
 import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
 import { limitOf } from './stops.ts';
@@ -62,11 +63,7 @@ export interface LoadedModel {
   readonly cwd?: string;
   /** The folder in which a stateful system runs. */
   readonly root: string;
-  /**
-   * True for one of Lockstep's own models with its released code. CI checks their properties with
-   * `check`, and their small models are audited enough.
-   */
-  readonly isShipped: boolean;
+  readonly rigour: Rigour;
 }
 
 export interface Budget {
@@ -211,11 +208,11 @@ class ModelCheck {
     open: () => Sides<S, A>,
     { isRecorded, walks }: Pick<Budget, 'walks'> & { readonly isRecorded: boolean },
   ): Coroutine<LockstepResult> {
-    const { model, isShipped } = this.loaded;
+    const { model, rigour } = this.loaded;
     const { seed, maxStates, ceiling, skips = [], audit } = this.budget;
     this.program = program;
     const inspection = new Inspection<S, A>(model, {
-      properties: !isShipped && !skips.includes('properties'),
+      properties: rigour === 'full' && !skips.includes('properties'),
       audit: auditOf(program, audit, false),
     });
     const recorder = isRecorded ? this.observers.record?.<S, A>() : undefined;
@@ -234,7 +231,7 @@ class ModelCheck {
       seed,
       // Walks end by themselves, and so does the search of what they have recorded.
       maxStates: this.walks === undefined ? (maxStates ?? ceiling) : undefined,
-      isShipped,
+      rigour,
       onProgress: this.onProgress,
       onWarning: this.onWarning,
     };
@@ -259,10 +256,10 @@ class ModelCheck {
     program: Program,
     binding: OpenBinding<S, A>,
   ): Promise<LockstepResult> {
-    const { model, selected, isShipped } = this.loaded;
+    const { model, selected, rigour } = this.loaded;
     const { seed = DEFAULT_SEED, only, inFull, skips = [], audit: mode } = this.budget;
     const audit = auditOf(program, mode, false);
-    const isInspected = mode === 'all' || !isShipped;
+    const isInspected = mode === 'all' || rigour === 'full';
     const inspection = new Inspection<S, A>(model, {
       properties: !skips.includes('properties'),
       audit: isInspected ? audit : undefined,
@@ -281,7 +278,7 @@ class ModelCheck {
       seed,
       only,
       inFull,
-      isShipped,
+      rigour,
       onProgress: this.onProgress,
       onWarning: this.onWarning,
       onDifference: this.observers.onDifference,

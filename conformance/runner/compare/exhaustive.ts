@@ -13,6 +13,7 @@ import type { PairCheck } from './pair.ts';
 import type { CodeSuccessor, Pair, PairPath } from './paired-states.ts';
 import { type Entry, invalidBy, limitsBy, Reached, stepHash } from './reached.ts';
 import { type LockstepProgress, type LockstepResult, Tally, withCaveats } from './result.ts';
+import type { Rigour } from './rigour.ts';
 import type { Sides } from './sides.ts';
 
 export interface LockstepOptions {
@@ -21,8 +22,8 @@ export interface LockstepOptions {
    * it detects unbounded growth.
    */
   readonly maxStates?: number | undefined;
-  /** True for Lockstep's own protocols, which get smaller samples of equal states and choices. */
-  readonly isShipped?: boolean | undefined;
+  /** The default is `full`. */
+  readonly rigour?: Rigour | undefined;
   readonly onProgress?: (p: LockstepProgress) => void;
   /**
    * Called at the end for each likely mistake in the binding that affects only actions that were
@@ -92,10 +93,10 @@ class Exhaustive<S, A extends Tagged> {
 
   constructor(sides: Sides<S, A>, options: LockstepOptions, onPair: OnPair<S, A> | undefined) {
     this.sides = sides;
-    if (options.isShipped === true) sides.told?.sample();
+    if (options.rigour === 'light') sides.told?.sample();
     this.options = options;
     this.onPair = onPair;
-    this.reached = new Reached(options.isShipped);
+    this.reached = new Reached(options.rigour);
     this.tally = new Tally(this.sides);
     this.growth = new Growth(this.sides);
     this.comparison = this.sides.pairCheck((pair) => this.reached.find(pair) >= 0);

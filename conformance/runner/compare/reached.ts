@@ -33,10 +33,12 @@
  * Tests: test/conformance/runner/compare/sameness.test.ts plants bugs that show only in one order,
  * or only in one of two equal objects, and checks what each verdict claims.
  */
+
 import { Random, Visited } from '../../checker/index.ts';
 import { type Limit, limits } from '../notes/caveats.ts';
 import { type CodeKey, mix } from './code-hash.ts';
 import type { SpecState } from './collector.ts';
+import type { Rigour } from './rigour.ts';
 
 /** A pair, or a state of the specification alone. */
 export type Keyed = SpecState & Partial<CodeKey> & { readonly state?: unknown };
@@ -160,8 +162,8 @@ export class Reached<N extends Keyed> {
   private readonly lastLevels: number;
   private readonly left: Record<'orders' | 'copies' | 'levels', number>;
 
-  constructor(isShipped: boolean = false) {
-    const copies = isShipped ? FEW_COPIES : COPIES;
+  constructor(rigour: Rigour = 'full') {
+    const copies = rigour === 'light' ? FEW_COPIES : COPIES;
     this.copiesPerSample = copies / 16;
     this.lastLevels = copies / 4 / LAST_COPIES;
     this.left = { orders: ALL_ORDERS.total, copies, levels: this.lastLevels };

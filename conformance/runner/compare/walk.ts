@@ -19,8 +19,7 @@ import { Swarm } from './swarm.ts';
 /** Progress is reported after this many steps. */
 const PROGRESS_EVERY = 64;
 
-export interface WalkOptions
-  extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'isShipped'> {
+export interface WalkOptions extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'rigour'> {
   readonly walks: number;
   /** The maximum number of steps in one walk. */
   readonly depth: number;
@@ -41,7 +40,7 @@ export function* walksWaiting<S, A extends Tagged>(
   onPair?: OnPair<S, A>,
 ): Coroutine<LockstepResult> {
   const { rare = [], onProgress, onWarning } = options;
-  if (options.isShipped === true) sides.told?.sample();
+  if (options.rigour === 'light') sides.told?.sample();
   const tally = new Tally(sides);
   const comparison = sides.pairCheck();
   const visited = new Visited();

@@ -7,8 +7,8 @@ import type { AnyBinding } from '../compare/binding.ts';
 import { type Gap, gap } from '../notes/notes.ts';
 import { acceptanceOf } from '../project/acceptance.ts';
 import { callersOf } from '../project/binding-errors.ts';
-import type { Catalogue } from '../project/catalogue.ts';
 import { typedPath } from '../project/folder.ts';
+import type { Project } from '../project/project.ts';
 import { isInstalled, isJavaScript, isOfLockstep, manifestOf, packageIn } from './file-kinds.ts';
 import { importsIn, Resolver, TO_LOAD_SOURCE } from './resolve.ts';
 
@@ -54,7 +54,7 @@ function builtImports(binding: AnyBinding, isFromTest: boolean): readonly Built[
 
 export function builtGaps(
   binding: AnyBinding,
-  { isFromTest = false }: Pick<Catalogue, 'isFromTest'>,
+  { isFromTest = false }: Pick<Project, 'isFromTest'>,
   cwd: string,
 ): readonly Gap[] {
   return getOrCompute(known, binding, () => builtImports(binding, isFromTest)).map((built) => {

@@ -2,10 +2,10 @@
 import { basename, dirname, isAbsolute, join, parse, relative } from 'node:path';
 import { groupBy, uniqueBy } from '../../support/index.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
-import { type Catalogue, isOwnCatalogue, shownPath } from './catalogue.ts';
 import { typedPath } from './folder.ts';
 import { itemsOf, manifestOf, stringAt } from './manifest.ts';
 import { modelsOfModule } from './module-models.ts';
+import { type Project, shownPath } from './project.ts';
 
 export interface Unlisted {
   readonly name: string;
@@ -32,7 +32,7 @@ function shortName(name: string): string {
 
 function inManifest(
   cwd: string,
-  { root, bindings }: Catalogue,
+  { root, bindings }: Project,
   { spec, protocol }: AnyBinding,
 ): readonly Unlisted[] {
   const folder = join(root, dirname(spec));
@@ -81,16 +81,16 @@ export function nearModule(
   }));
 }
 
-export function unlistedModels(cwd: string, catalogue: Catalogue): readonly Unlisted[] {
-  const { bindings } = catalogue;
-  if (isOwnCatalogue(catalogue))
+export function unlistedModels(cwd: string, project: Project): readonly Unlisted[] {
+  const { bindings } = project;
+  if (project.naming === 'protocols')
     return uniqueBy(bindings, ({ protocol }) => protocol).flatMap((one) =>
-      inManifest(cwd, catalogue, one),
+      inManifest(cwd, project, one),
     );
 
   const bySpec = groupBy(
     bindings.filter((one) => one.spec && !('kit' in one)),
-    ({ spec }) => shownPath(catalogue, spec, cwd),
+    ({ spec }) => shownPath(project, spec, cwd),
   );
   return [...bySpec].flatMap(([spec, own]) => nearModule(cwd, spec, own));
 }

@@ -28,7 +28,6 @@ import { isLive } from '../adapters/binding/binding.ts';
 import { isDeclared, titleOf } from '../compare/binding.ts';
 import { constantReader, type Plain } from '../compare/tla.ts';
 import { codeOf } from '../kinds.ts';
-import { type Catalogue, pathsOf, type Selected } from '../project/catalogue.ts';
 import { unusedParts } from '../project/keywords.ts';
 import {
   type Distance,
@@ -38,6 +37,7 @@ import {
 } from '../project/module-models.ts';
 import { namesUsedBy, refuseOtherMeaning } from '../project/other-module.ts';
 import { withOverrides } from '../project/overrides.ts';
+import { type Project, pathsOf, type Selected } from '../project/project.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
 import { unbounded, wideConfig } from '../wide/models-node.ts';
 import type { Configured } from './model.ts';
@@ -52,17 +52,17 @@ export class Configs {
   private readonly cwd: string;
   private readonly first: Selected;
   private readonly files: SpecFiles;
-  private readonly catalogue: Catalogue;
+  private readonly project: Project;
   private readonly modules: Map<string, ResolvedModule> = new Map();
   private readonly distance: Distance;
   private readonly parsed: Map<string, Config> = new Map();
   private readonly paths: Map<ResolvedModule, string> = new Map();
   private readonly extensions: Map<string, readonly ResolvedModule[]> = new Map();
 
-  static async open(catalogue: Catalogue, first: Selected, cwd: string): Promise<Configs> {
-    const { spec, config, constant } = pathsOf(catalogue, first, cwd);
+  static async open(project: Project, first: Selected, cwd: string): Promise<Configs> {
+    const { spec, config, constant } = pathsOf(project, first, cwd);
     const { model, files } = await loadSpec(cwd, spec, { config, constant });
-    return new Configs(cwd, first, model, files, catalogue);
+    return new Configs(cwd, first, model, files, project);
   }
 
   private constructor(
@@ -70,9 +70,9 @@ export class Configs {
     first: Selected,
     base: Model,
     files: SpecFiles,
-    catalogue: Catalogue,
+    project: Project,
   ) {
-    this.catalogue = catalogue;
+    this.project = project;
     this.cwd = cwd;
     this.distance = extensionDistance(cwd);
     this.first = first;
@@ -83,7 +83,7 @@ export class Configs {
   /** One of the binding's own models. @throws TlaError */
   listed(selected: Selected): Configured {
     const config = this.pathOf(selected.model.config);
-    const root = pathsOf(this.catalogue, selected, this.cwd).spec;
+    const root = pathsOf(this.project, selected, this.cwd).spec;
     const model = this.modelOf(selected, this.moduleAt(root), this.read(config));
     refuseMistakes(model, this.read(config).source);
     const unused = unusedParts(this.read(config), 'replay');
@@ -114,11 +114,11 @@ export class Configs {
    * and adds no variable. Two such modules may define the same names with different values.
    */
   private namedModule(config: string): ResolvedModule | undefined {
-    const { cwd, catalogue, first, base } = this;
-    const path = catalogue.choice?.module ?? orUndefined(() => modelOfConfig(cwd, config).spec);
+    const { cwd, project, first, base } = this;
+    const path = project.choice?.module ?? orUndefined(() => modelOfConfig(cwd, config).spec);
     if (
       path === undefined ||
-      this.distance(path, resolve(catalogue.root, first.binding.spec)) === Infinity
+      this.distance(path, resolve(project.root, first.binding.spec)) === Infinity
     )
       return undefined;
     const module = this.moduleAt(path);
@@ -131,7 +131,7 @@ export class Configs {
         this.build(
           module,
           {
-            ...parseConfig(wideConfig(config.source, wide, this.catalogue.choice?.constant)),
+            ...parseConfig(wideConfig(config.source, wide, this.project.choice?.constant)),
             ...NO_PROPERTIES,
           },
           new Heap(),
@@ -147,7 +147,7 @@ export class Configs {
     const model = binding.models.find(
       (own) => resolve(this.cwd, this.pathOf(own.config)) === resolve(this.cwd, config),
     );
-    if (model !== undefined && this.catalogue.choice?.module === undefined)
+    if (model !== undefined && this.project.choice?.module === undefined)
       return this.listed({ name: `${titleOf(binding)}/${model.name}`, binding, model });
     return this.unlisted(config, this.rootOf(config));
   }
@@ -242,7 +242,7 @@ export class Configs {
     ];
     const spec = this.files.spec.path;
     const path = this.paths.get(module) ?? spec;
-    if (this.catalogue.choice?.module === undefined)
+    if (this.project.choice?.module === undefined)
       refuseOtherMeaning(this.cwd, config, path, { ...intact, ...NO_PROPERTIES, ...NO_BEHAVIOUR });
     const built = this.build(module, intact, new Heap());
     // A temporal property may need the fairness of the behaviour that was left out.
@@ -301,7 +301,7 @@ export class Configs {
     const fits = (module: ResolvedModule): boolean =>
       names.every((name) => module.lookup(name) !== undefined);
     const named = this.namedModule(path);
-    if (named !== undefined && (fits(named) || this.catalogue.choice?.module !== undefined))
+    if (named !== undefined && (fits(named) || this.project.choice?.module !== undefined))
       return named;
     if (fits(this.base.module)) return this.base.module;
     const folders = [dirname(path), dirname(this.files.spec.path)];
@@ -349,9 +349,7 @@ export class Configs {
   private read(path: string): Config {
     return getOrCompute(this.parsed, path, () => {
       const source = { path, text: readText(this.cwd, path, 'The configuration') };
-      return parseConfig(
-        withOverrides(source, { constant: this.catalogue.choice?.constant }, true),
-      );
+      return parseConfig(withOverrides(source, { constant: this.project.choice?.constant }, true));
     });
   }
 

@@ -16,15 +16,14 @@ import {
   writeWhole,
 } from '../../support/index-node.ts';
 import { type AnyBinding, isDefault } from '../compare/binding.ts';
+import { refuseOtherMeaning } from '../project/other-module.ts';
 import {
-  type Catalogue,
-  isOwnCatalogue,
   modelsOf,
+  type Project,
   pathsOf,
   type Selected,
   selectModels,
-} from '../project/catalogue.ts';
-import { refuseOtherMeaning } from '../project/other-module.ts';
+} from '../project/project.ts';
 import { configurationFile, findSpec } from '../project/spec-files.ts';
 import { itfOf, walk } from './behaviours.ts';
 import { Configs } from './configs-node.ts';
@@ -99,13 +98,13 @@ type Flags = Generating & { readonly seed: number };
 
 /** Generates traces for the models that `sourcesOf` chooses. @throws TlaError, EngineFailure */
 export async function generateTraces(
-  catalogue: Catalogue,
+  project: Project,
   cwd: string,
   flags: Flags,
   listener: Listener,
 ): Promise<Generated> {
   const { traceOut } = flags;
-  const sources = await sourcesOf(catalogue, cwd, flags);
+  const sources = await sourcesOf(project, cwd, flags);
   if (traceOut !== undefined) refuseUsed(cwd, traceOut);
   const top =
     traceOut === undefined ? mkdtempSync(join(tmpdir(), 'lockstep-')) : resolve(cwd, traceOut);
@@ -113,7 +112,7 @@ export async function generateTraces(
     if (traceOut === undefined) rmSync(top, { recursive: true, force: true });
   };
   try {
-    const generator = new Generator(catalogue, cwd, flags, listener, top);
+    const generator = new Generator(project, cwd, flags, listener, top);
     return { ...(await generator.run(sources)), remove };
   } catch (error) {
     remove();
@@ -130,7 +129,7 @@ interface Batch {
 }
 
 class Generator {
-  private readonly catalogue: Catalogue;
+  private readonly project: Project;
   private readonly cwd: string;
   private readonly flags: Flags;
   private readonly listener: Listener;
@@ -141,8 +140,8 @@ class Generator {
   private violation: TraceOrigin['violation'];
   private added = 0;
 
-  constructor(catalogue: Catalogue, cwd: string, flags: Flags, listener: Listener, top: string) {
-    this.catalogue = catalogue;
+  constructor(project: Project, cwd: string, flags: Flags, listener: Listener, top: string) {
+    this.project = project;
     this.cwd = cwd;
     this.flags = flags;
     this.listener = listener;
@@ -155,12 +154,12 @@ class Generator {
     for (const source of sources)
       await this.generate(source, sources.length === 1 ? this.top : this.folderFor(source));
 
-    // Our protocols have too many models to search them all. CI shows that they take every action,
-    // so a run with options gets just what they ask for.
-    const isOwn = isOwnCatalogue(this.catalogue);
-    const isSelection = isOwn || (model ?? config) !== undefined;
+    // With light rigour, other runs show that the models take every action. So a run with options
+    // gets just what they ask for.
+    const isLight = this.project.rigour === 'light';
+    const isSelection = isLight || (model ?? config) !== undefined;
     const hasOptions = (model ?? config ?? flags.engine ?? flags.runs ?? flags.depth) !== undefined;
-    const isSearched = this.violation === undefined && !(isOwn && hasOptions);
+    const isSearched = this.violation === undefined && !(isLight && hasOptions);
     if (isSearched)
       for (const own of groupBy(this.batches, ({ source }) => source.selected.binding).values())
         await this.addMissedActions(own, isSelection);
@@ -196,7 +195,7 @@ class Generator {
     const isLed = engine === 'embedded' && leadsTraces(selected.binding);
     if (isLed && (await this.walkCode(source, folder, runs, depth))) return;
 
-    const overrides = { constant: this.catalogue.choice?.constant };
+    const overrides = { constant: this.project.choice?.constant };
     const found = findSpec(cwd, spec, { config, ...overrides });
     const written = configurationFile(cwd, found, overrides);
     const request = {
@@ -261,11 +260,11 @@ class Generator {
   }
 
   private async load({ selected, named }: Source): Promise<ReplayModel> {
-    const { catalogue, cwd } = this;
+    const { project, cwd } = this;
     const { binding } = selected;
-    const open = (): Promise<Configs> => Configs.open(catalogue, selected, cwd);
+    const open = (): Promise<Configs> => Configs.open(project, selected, cwd);
     const about = named ?? (await getOrCompute(this.configs, binding, open)).listed(selected);
-    return new ReplayModel(about, false, catalogue.root);
+    return new ReplayModel(about, false, project.root);
   }
 
   /**
@@ -276,7 +275,7 @@ class Generator {
     batches: readonly [Batch, ...Batch[]],
     isSelection: boolean,
   ): Promise<void> {
-    const { catalogue, cwd } = this;
+    const { project, cwd } = this;
     const { selected: first } = batches[0].source;
     const missed = new MissedActions();
     const search = async (on: ReplayModel, { folder, files }: Batch): Promise<void> => {
@@ -293,13 +292,13 @@ class Generator {
     for (const { on, batch } of loaded) missed.note(on, batch.files);
     for (const { on, batch } of loaded) await search(on, batch);
 
-    const others = modelsOf(catalogue).filter(
+    const others = modelsOf(project).filter(
       ({ binding, model }) =>
         binding === first.binding && model !== first.model && isDefault(model),
     );
     for (const selected of isSelection ? [] : others) {
       if (missed.isEmpty) return;
-      const source = { ...pathsOf(catalogue, selected, cwd), selected };
+      const source = { ...pathsOf(project, selected, cwd), selected };
       const batch = { source, folder: this.folderFor(source), files: [] };
       this.batches.push(batch);
       await search(await this.load(source), batch);
@@ -319,27 +318,27 @@ function refuseUsed(cwd: string, folder: string): void {
  * walks (a small one for Apalache), else its first default model.
  */
 async function sourcesOf(
-  catalogue: Catalogue,
+  project: Project,
   cwd: string,
   { model, config, engine }: Generating,
 ): Promise<readonly Source[]> {
   const small =
     engine === 'apalache' && model === undefined
-      ? modelsOf(catalogue).filter((one) => one.model.size === 'small')
+      ? modelsOf(project).filter((one) => one.model.size === 'small')
       : [];
-  const all = [...small, ...selectModels(catalogue, model, engine !== 'apalache')].sort(
-    (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
+  const all = [...small, ...selectModels(project, model, engine !== 'apalache')].sort(
+    (a, b) => project.bindings.indexOf(a.binding) - project.bindings.indexOf(b.binding),
   );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
   const ownerOf = ({ binding, name }: Selected): string =>
     model === undefined ? binding.protocol : name;
   if (config === undefined)
     return uniqueBy(replayed, ownerOf).map((one) => ({
-      ...pathsOf(catalogue, one, cwd),
+      ...pathsOf(project, one, cwd),
       selected: one,
     }));
   const opened = await Promise.all(
-    uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)),
+    uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(project, one, cwd)),
   );
   // If the configuration fits no binding, the first one reports why.
   const found = (
@@ -349,7 +348,7 @@ async function sourcesOf(
   if (found === undefined) return [];
 
   const isListed = found.selected.binding.models.includes(found.selected.model);
-  if (!isListed && catalogue.choice?.module === undefined)
+  if (!isListed && project.choice?.module === undefined)
     refuseOtherMeaning(cwd, found.config, found.root);
   return [{ spec: found.root, config: found.config, selected: found.selected, named: found }];
 }

@@ -34,7 +34,7 @@ import type { AnyBinding } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { finished } from '../compare/coroutine.ts';
 import { sidesOf } from '../kinds.ts';
-import type { Selected } from '../project/catalogue.ts';
+import type { Selected } from '../project/project.ts';
 import { type Behaviours, ofCode, ofSpecification } from './behaviours.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';

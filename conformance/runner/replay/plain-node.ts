@@ -21,7 +21,7 @@ import { finished } from '../compare/coroutine.ts';
 import type { LiveFigures, PropertySummary } from '../compare/result.ts';
 import { type Caveat, limits, unread, withoutLimit } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
-import type { Selected } from '../project/catalogue.ts';
+import type { Selected } from '../project/project.ts';
 import {
   actionsTo,
   type Step as FollowedStep,

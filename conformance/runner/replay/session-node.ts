@@ -26,8 +26,8 @@ import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { type LockstepResult, stoppedResult } from '../compare/result.ts';
 import { united } from '../notes/caveats.ts';
 import { withPlaces } from '../project/binding-errors.ts';
-import { type Catalogue, isOwnCatalogue, modelsOf, type Selected } from '../project/catalogue.ts';
 import { modelOfConfig } from '../project/module-models.ts';
+import { modelsOf, type Project, type Selected } from '../project/project.ts';
 import { settingsOf } from '../project/subject.ts';
 import { selectWithWide } from '../wide/models-node.ts';
 import { Configs } from './configs-node.ts';
@@ -40,7 +40,7 @@ import { violatedIn } from './properties.ts';
 
 /** The options that select the models. */
 export interface Wanted {
-  readonly catalogue: Catalogue;
+  readonly project: Project;
   readonly cwd: string;
   readonly model: string | undefined;
   readonly config: string | undefined;
@@ -89,24 +89,25 @@ export class Session {
   private readonly warn: (text: string) => void;
 
   static async open(wanted: Wanted, warn: (text: string) => void): Promise<Session> {
-    const { catalogue, model, config, cwd } = wanted;
+    const { project, model, config, cwd } = wanted;
     if (model !== undefined && config !== undefined)
       throw usageError('--model and --config both name the model; use one of them');
-    if (catalogue.bindings.some(isTraceBinding) && config !== undefined)
+    if (project.bindings.some(isTraceBinding) && config !== undefined)
       throw usageError(
         '--config needs a specification, but a trace binding has none; leave it out',
       );
     const session = new Session(wanted, warn);
-    // Our models with a module of their own start in deep states, and are tried only by name.
-    const isOwn = isOwnCatalogue(catalogue);
-    const usual = modelsOf(catalogue).filter((one) => !isOwn || one.model.spec === undefined);
+    // Fixed models with a module of their own start in deep states, and are tried only by name.
+    const usual = modelsOf(project).filter(
+      (one) => !project.hasFixedModels || one.model.spec === undefined,
+    );
     const all =
-      model === undefined ? defaultsFirst(usual) : selectWithWide(catalogue, model, 'replay');
-    for (const binding of catalogue.bindings) {
+      model === undefined ? defaultsFirst(usual) : selectWithWide(project, model, 'replay');
+    for (const binding of project.bindings) {
       const own = all.filter((selected) => selected.binding === binding);
       const first = own.find((one) => one.model.spec === undefined) ?? own[0];
       if (first !== undefined && isReplayed(binding, all))
-        session.add(await Configs.open(catalogue, first, cwd), own);
+        session.add(await Configs.open(project, first, cwd), own);
     }
     return session;
   }
@@ -130,8 +131,8 @@ export class Session {
     const bindings = this.bindings.filter(
       ({ names }) => owner === undefined || names.includes(owner),
     );
-    const { catalogue, model } = this.wanted;
-    const plain = model === undefined ? catalogue.bindings.filter(isTraceBinding) : [];
+    const { project, model } = this.wanted;
+    const plain = model === undefined ? project.bindings.filter(isTraceBinding) : [];
     // A single binding is always tried, so that the replay can report which variables differ.
     const fitting =
       bindings.length + plain.length === 1
@@ -144,7 +145,7 @@ export class Session {
     return [
       ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file, owner))).flat(),
       ...(await inTurn(plain, (binding) =>
-        new PlainReplay(binding, file, { root: catalogue.root, warn: this.warn }).run(),
+        new PlainReplay(binding, file, { root: project.root, warn: this.warn }).run(),
       )),
     ];
   }
@@ -155,9 +156,9 @@ export class Session {
   }
 
   private add(configs: Configs, own: readonly Selected[]): void {
-    const { model, config, coverage, catalogue } = this.wanted;
+    const { model, config, coverage, project } = this.wanted;
     const load = (about: Configured): ReplayModel => {
-      const loaded = new ReplayModel(about, coverage, catalogue.root, this.wanted.audit);
+      const loaded = new ReplayModel(about, coverage, project.root, this.wanted.audit);
       this.loaded.push(loaded);
       return loaded;
     };
@@ -262,7 +263,7 @@ export class Session {
     const actions = new Steps(on.program(), values, on.labels()).all.map(({ action }) => action);
     const declared = { constants: values.constants(), actions, followed: on.plain(trace, match()) };
     const ran = await new PlainReplay(binding, file, {
-      root: this.wanted.catalogue.root,
+      root: this.wanted.project.root,
       warn: this.warn,
       declared,
     }).run();

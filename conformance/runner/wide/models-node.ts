@@ -1,25 +1,20 @@
-/** Selects the property-based tests of a catalogue, and derives each from its configuration. */
+/** Selects the property-based tests of a project, and derives each from its configuration. */
 import { type Model, type Source, usageError, withoutProperties } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { isLive } from '../adapters/binding/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { LONG_WALKS, type WideModel } from '../compare/wide.ts';
-import {
-  type Catalogue,
-  type ModelPaths,
-  type Selected,
-  selectModels,
-} from '../project/catalogue.ts';
 import { loadSharedModel, loadSharedModule } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
+import { type ModelPaths, type Project, type Selected, selectModels } from '../project/project.ts';
 import { findSpec } from '../project/spec-files.ts';
 import { validWideModels } from './fit-node.ts';
 import { checkRenamedValues, renamed } from './names.ts';
 
 type WideConstants = Pick<WideModel, 'constants' | 'names'>;
 
-export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
+export function wideModelsOf({ bindings }: Pick<Project, 'bindings'>): readonly Selected[] {
   return bindings.flatMap((binding) =>
     validWideModels(binding).map((wide): Selected => {
       const { name, config, spec } = wide;
@@ -51,15 +46,15 @@ function widened({ model: { name, config, spec, walks }, ...selected }: Selected
  * @throws TlaError `usage`
  */
 export function selectWithWide(
-  catalogue: Catalogue,
+  project: Pick<Project, 'bindings'>,
   asked: string | undefined,
   mode: string,
 ): readonly Selected[] {
   const selected = selectModels(
-    catalogue,
+    project,
     asked,
     mode === 'simulate',
-    mode === 'simulate' ? [] : wideModelsOf(catalogue),
+    mode === 'simulate' ? [] : wideModelsOf(project),
   );
   if (mode !== 'wide') return selected;
   const ordinary = selected.filter(

@@ -55,7 +55,7 @@ interface WalkBudget {
 }
 
 export interface WideOptions<S, A>
-  extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'isShipped'>,
+  extends Pick<LockstepOptions, 'onProgress' | 'onWarning' | 'rigour'>,
     Pick<WideModel, 'far' | 'generated' | 'steps'> {
   /** The same seed gives the same states. */
   readonly seed: number;
@@ -111,7 +111,7 @@ class WideTest<S, A extends Tagged> {
     this.options = options;
     this.comparer = comparer;
     this.unusual = new Unusual(comparer.infos);
-    if (options.isShipped !== true) return;
+    if (options.rigour !== 'light') return;
     // Hashing a large state again after a step is costly.
     comparer.sides.purity.trust();
     comparer.sides.told?.sample();

@@ -12,13 +12,7 @@ import {
   type LockstepResult,
   withCaveats,
 } from '../../runner/index.ts';
-import {
-  acceptanceOf,
-  isLive,
-  isOwnCatalogue,
-  testWide,
-  unbounded,
-} from '../../runner/index-node.ts';
+import { acceptanceOf, isLive, testWide, unbounded } from '../../runner/index-node.ts';
 import { messageOf, stopwatch } from '../../support/index.ts';
 import type { Context } from './run.ts';
 
@@ -40,12 +34,12 @@ export async function lookBeyond(
   context: Context,
   searched: LockstepResult,
 ): Promise<Beyond | undefined> {
-  const { model, selected, catalogue, cwd } = context;
+  const { model, selected, project, cwd } = context;
   const { binding } = selected;
   const names = [
     ...new Set([...model.constraints, ...model.actionConstraints].map(({ name }) => name)),
   ];
-  const isPlain = !isLive(binding) && binding.wide === undefined && !isOwnCatalogue(catalogue);
+  const isPlain = !isLive(binding) && binding.wide === undefined && project.rigour === 'full';
   if (!searched.complete || names.length === 0 || !isPlain) return undefined;
 
   const acceptance = acceptanceOf(binding, cwd);

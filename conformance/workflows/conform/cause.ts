@@ -23,9 +23,9 @@ import {
   sourceProblem,
 } from '../../runner/index.ts';
 import {
-  type Catalogue,
   callersOf,
   isLive,
+  type Project,
   parsePlace,
   type Selected,
   shownPath,
@@ -94,9 +94,9 @@ function explainedGuards(
   return withValues(model, step, new GuardCounter(model).falseGuards(step));
 }
 
-interface Project {
+interface Place {
   readonly cwd: string;
-  readonly catalogue: Catalogue;
+  readonly project: Project;
   readonly selected: Selected;
 }
 
@@ -109,9 +109,9 @@ interface InCode {
   readonly problem?: string | undefined;
 }
 
-export function causeInCode(project: Project, { error, source, lastRead }: Divergence): InCode {
-  const { cwd, catalogue } = project;
-  const textOf = (file: string): string | undefined => sourceReader(catalogue)(resolve(cwd, file));
+export function causeInCode(place: Place, { error, source, lastRead }: Divergence): InCode {
+  const { cwd, project } = place;
+  const textOf = (file: string): string | undefined => sourceReader(project)(resolve(cwd, file));
 
   const frames = userFrames(error, cwd);
   const [top] = frames;
@@ -133,30 +133,30 @@ export function causeInCode(project: Project, { error, source, lastRead }: Diver
     };
 
   if (source?.action === undefined) return { code: undefined };
-  const found = functionOf(project, source.action);
+  const found = functionOf(place, source.action);
   const { file, line } = parsePlace(found.code ?? '');
   if (line === undefined) return found;
   return { ...found, codeExcerpt: definitionExcerpt(file, textOf(file) ?? '', line) };
 }
 
-function functionOf(project: Project, action: string): InCode {
-  const { cwd, catalogue, selected } = project;
+function functionOf(place: Place, action: string): InCode {
+  const { cwd, project, selected } = place;
   const source = selected.binding.open((binding) => binding.source(action));
-  if (source.file === '') return handlerOf(project, action);
+  if (source.file === '') return handlerOf(place, action);
 
-  const read = sourceReader(catalogue);
+  const read = sourceReader(project);
   return {
-    code: shownPath(catalogue, codePlace(source, read, action), cwd),
+    code: shownPath(project, codePlace(source, read, action), cwd),
     problem: action && sourceProblem(source, read, action),
   };
 }
 
 /** Without a `source`, the nearest known code is the binding's function that takes the step. */
-function handlerOf({ cwd, catalogue, selected: { binding } }: Project, action: string): InCode {
+function handlerOf({ cwd, project, selected: { binding } }: Place, action: string): InCode {
   const [call] = callersOf(binding);
   if (call === undefined) return { code: undefined };
 
-  const text = sourceReader(catalogue)(call.file) ?? '';
+  const text = sourceReader(project)(call.file) ?? '';
   const wanted = isLive(binding) ? action : 'next';
   // The file may contain other bindings.
   const end = definitionEnd(text.split('\n'), call.line);
@@ -166,7 +166,7 @@ function handlerOf({ cwd, catalogue, selected: { binding } }: Project, action: s
     .find((found) => call.line <= found && found <= end);
   if (line === undefined) return { code: undefined };
   return {
-    code: `${shownPath(catalogue, call.file, cwd)}:${line}`,
+    code: `${shownPath(project, call.file, cwd)}:${line}`,
     problem: "to see the code's own function here, name its file in the binding's `source`",
   };
 }

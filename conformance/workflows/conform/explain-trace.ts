@@ -58,8 +58,8 @@ export function traceReport(
   const { selected, spec, model } = on.about;
   const context = { ...run, selected, model };
   const { traces, ...compared } = replayed.result;
-  const origin = originOf(run.catalogue, selected, run.cwd);
-  const built = builtGaps(selected.binding, run.catalogue, run.cwd);
+  const origin = originOf(run.project, selected, run.cwd);
+  const built = builtGaps(selected.binding, run.project, run.cwd);
   const result = {
     ...compared,
     caveats: [...withAcceptance(compared.caveats, () => origin.acceptance), ...built],
@@ -96,7 +96,7 @@ const MAX_DIFFERENCES = 20;
 
 function plainReport(
   replayed: PlainReplayed,
-  { catalogue, cwd }: Pick<Context, 'catalogue' | 'cwd'>,
+  { project, cwd }: Pick<Context, 'project' | 'cwd'>,
 ): ModelReport {
   const { binding, taken, live, seconds, nearest, followed, error, ...rest } = replayed;
   const { path = [], notes = [], caveats, ...outcome } = rest;
@@ -136,7 +136,7 @@ function plainReport(
   return {
     ...emptyReport(`${binding.protocol} (traces only)`),
     tracesOnly: true,
-    ...(selected && { binding: titleOf(binding), origin: originOf(catalogue, selected, cwd) }),
+    ...(selected && { binding: titleOf(binding), origin: originOf(project, selected, cwd) }),
     ...(followed !== undefined && { unapplied: followed.changes }),
     bounds: followed
       ? "Only the recorded steps were run, because of `replay: 'recorded'`."
@@ -154,7 +154,7 @@ function plainReport(
       untakenSteps: [],
       caveats: [
         ...withAcceptance(caveats, () => acceptanceOf(binding, cwd)),
-        ...builtGaps(binding, catalogue, cwd),
+        ...builtGaps(binding, project, cwd),
       ],
       ...(followed && { properties: followed.properties }),
     },
@@ -314,7 +314,7 @@ const MAX_ATTEMPTS = 8;
  * passes the most guards is reported.
  */
 function inCode(
-  { catalogue, cwd }: Context,
+  { project, cwd }: Context,
   on: ReplayModel,
   state: unknown,
   { label, action: name }: { readonly label: string; readonly action: string },
@@ -322,9 +322,9 @@ function inCode(
 ): { readonly place: string | undefined; readonly guard?: Guard | undefined } {
   return on.about.selected.binding.open(
     <S, A extends Tagged, V extends string>(binding: OpenBinding<S, A, V>) => {
-      const read = sourceReader(catalogue);
+      const read = sourceReader(project);
       const shown = (place: string): string =>
-        place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd);
+        place === '' ? 'the binding names no `source`' : shownPath(project, place, cwd);
       // The debugger cannot follow a stateful system through its awaits or into another process.
       if (isLive(on.about.selected.binding))
         return { place: shown(codePlace(binding.source(name), read, name)) };
@@ -359,7 +359,7 @@ function inCode(
       return {
         place,
         guard: guardAt(
-          shownPath(catalogue, source.file, cwd),
+          shownPath(project, source.file, cwd),
           read(source.file) ?? '',
           source.name,
           nth,

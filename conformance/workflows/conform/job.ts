@@ -3,7 +3,6 @@
  * are plain data, so that they can pass between threads.
  */
 
-import { join, resolve, sep } from 'node:path';
 import {
   type Counted,
   initialLayout,
@@ -26,16 +25,14 @@ import {
 import {
   type Budget,
   builtGaps,
-  type Catalogue,
   checkBinding,
   expectedStates,
   isLive,
-  isOwnCatalogue,
   type LiveResult,
   loadSharedModel,
   loadSpec,
   loadWide,
-  packageRoot,
+  type Project,
   pathsOf,
   type Selected,
   selectWithWide,
@@ -45,7 +42,7 @@ import {
 } from '../../runner/index-node.ts';
 import { Interrupted, type JobContext, shellLine } from '../../support/index-node.ts';
 import { lookBeyond } from './beyond.ts';
-import { catalogueFor } from './load.ts';
+import { projectFor } from './load.ts';
 import { type Job, type ModelReport, type Search, type Walking, withGaps } from './model-report.ts';
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
@@ -85,11 +82,11 @@ export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome
 export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   const { argument, cwd, task } = job;
   if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
-  const catalogue = withChoice(await catalogueFor(argument, cwd), job.choice);
-  const selected = selectWithWide(catalogue, job.model, task.mode)[job.index];
+  const project = withChoice(await projectFor(argument, cwd), job.choice);
+  const selected = selectWithWide(project, job.model, task.mode)[job.index];
   if (selected === undefined)
     throw new Error('internal: the models are not those that were selected');
-  return compare(catalogue, selected, { ...job, task }, watcher);
+  return compare(project, selected, { ...job, task }, watcher);
 }
 
 function defaultWalks({ walks }: BoundModel): Walking | undefined {
@@ -98,7 +95,7 @@ function defaultWalks({ walks }: BoundModel): Walking | undefined {
 
 /** Compares specification and code in one model. @throws TlaError */
 export async function compare(
-  catalogue: Catalogue,
+  project: Project,
   selected: Selected,
   job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports'> & {
     readonly task: Search;
@@ -119,11 +116,11 @@ export async function compare(
       selected.binding.kit,
       selected,
       { ...task, audit: asked.audit },
-      { root: catalogue.root, cwd },
+      { root: project.root, cwd },
       watcher,
     );
     return {
-      reports: [withGaps(report, builtGaps(selected.binding, catalogue, cwd))],
+      reports: [withGaps(report, builtGaps(selected.binding, project, cwd))],
       cut: report.result.cause === 'interrupted',
     };
   }
@@ -131,23 +128,21 @@ export async function compare(
     watcher.warn(
       `--max-states has no effect on ${selected.name}, which is checked by random walks`,
     );
-  const paths = pathsOf(catalogue, selected, cwd);
-  const model = await load(catalogue, selected, cwd, watcher);
+  const paths = pathsOf(project, selected, cwd);
+  const model = await load(project, selected, cwd, watcher);
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.
-  const spec = shownPath(catalogue, selected.binding.spec, cwd);
+  const spec = shownPath(project, selected.binding.spec, cwd);
   const soFar = (p: LockstepProgress | undefined) => (): ModelReport =>
     reportOf(selected, spec, model, stoppedResult(INTERRUPTION, p));
   watcher.progress(undefined, soFar(undefined));
 
   const { binding, name } = selected;
-  const { root } = catalogue;
-  const isShipped = isWide
-    ? root === packageRoot()
-    : catalogue.choice === undefined &&
-      resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
+  const { root } = project;
+  // No other run has checked a model that the command line has changed.
+  const rigour = isWide || project.choice === undefined ? project.rigour : 'full';
   const states =
     task.mode === 'exhaustive'
-      ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY)
+      ? Math.min(expectedStates(project, selected), task.maxStates ?? Number.POSITIVE_INFINITY)
       : 0;
   let found: LiveResult;
   try {
@@ -158,7 +153,7 @@ export async function compare(
         program: () => programFor(selected, model, coverage, states),
         cwd,
         root,
-        isShipped,
+        rigour,
       },
       { ...budgetOf(task), audit: asked.audit },
       {
@@ -168,8 +163,8 @@ export async function compare(
       },
     );
   } catch (error) {
-    // Many of our unlisted models have actions or variables that the code lacks.
-    if (error instanceof BindingError && isOwnCatalogue(catalogue) && catalogue.choice?.models)
+    // With fixed models, an unlisted one often has actions or variables that the code lacks.
+    if (error instanceof BindingError && project.hasFixedModels && project.choice?.models)
       throw withHint(
         error,
         () =>
@@ -177,8 +172,8 @@ export async function compare(
       );
     throw withPlaces(error, binding, cwd);
   }
-  const context = { cwd, colors, catalogue, selected, model, argument, task };
-  const beyond = isShipped ? undefined : await lookBeyond(context, found.result);
+  const context = { cwd, colors, project, selected, model, argument, task };
+  const beyond = await lookBeyond(context, found.result);
   const { result } = beyond ?? found;
   const { trace, ...explanation } = explain(beyond?.context ?? context, result);
   const report = {
@@ -186,20 +181,20 @@ export async function compare(
     ...explanation,
     ...(walked && { walked }),
     ...(beyond?.hasRun && { looksBeyond: beyond.hasRun }),
-    origin: originOf(catalogue, selected, cwd),
+    origin: originOf(project, selected, cwd),
   };
-  const reports = [withGaps(report, builtGaps(binding, catalogue, cwd))];
+  const reports = [withGaps(report, builtGaps(binding, project, cwd))];
   return { reports, trace, paths: found.paths, cut: result.cause === 'interrupted' };
 }
 
 /** Loads a model, and reports the likely mistakes in it. @throws TlaError */
 async function load(
-  catalogue: Catalogue,
+  project: Project,
   selected: Selected,
   cwd: string,
   { warn }: Watcher,
 ): Promise<Model> {
-  const paths = pathsOf(catalogue, selected, cwd);
+  const paths = pathsOf(project, selected, cwd);
   if (selected.wide !== undefined) {
     const model = await loadWide(cwd, paths, selected.wide);
     for (const warning of model.warnings) warn(warning);

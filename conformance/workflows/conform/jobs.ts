@@ -8,10 +8,10 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { INTERRUPTION, type LockstepProgress, pathsFile, stopped } from '../../runner/index.ts';
 import {
-  type Catalogue,
   expectedStates,
   isChild,
   loadInputs,
+  type Project,
   pathsOf,
   type Selected,
   selectWithWide,
@@ -55,7 +55,7 @@ export interface StoredModel {
 }
 
 interface CompareOptions {
-  readonly catalogue: Catalogue;
+  readonly project: Project;
   readonly workers: number;
   /** The file for the trace of the first divergence. */
   readonly traceOut: string | undefined;
@@ -75,13 +75,13 @@ export async function compareAll(
   options: CompareOptions,
   observer: Observer,
 ): Promise<readonly ModelReport[]> {
-  const { catalogue, workers, traceOut, entries = [] } = options;
+  const { project, workers, traceOut, entries = [] } = options;
   const reports: (ModelReport | undefined)[] = jobs.map(() => undefined);
   const warnings: string[][] = jobs.map(() => []);
   const isParallel = Math.min(workers, jobs.length) > 1;
-  const first = firstJobs(jobs, catalogue);
+  const first = firstJobs(jobs, project);
   const order = [
-    ...new Set([...first, ...(isParallel ? longestFirst(jobs, catalogue) : jobs.keys())]),
+    ...new Set([...first, ...(isParallel ? longestFirst(jobs, project) : jobs.keys())]),
   ];
   const nameOf = (job: number): string => jobs[job]?.name ?? '';
   let published = Number.NEGATIVE_INFINITY;
@@ -149,12 +149,12 @@ export async function compareAll(
 export async function cacheEntries(
   cache: ResultCache,
   jobs: readonly Job[],
-  catalogue: Catalogue,
+  project: Project,
   code: Inputs | undefined,
 ): Promise<readonly CacheEntry<StoredModel>[]> {
   const { cwd } = cache;
   const selected =
-    jobs[0] === undefined ? [] : selectWithWide(catalogue, jobs[0].model, jobs[0].task.mode);
+    jobs[0] === undefined ? [] : selectWithWide(project, jobs[0].model, jobs[0].task.mode);
   const entryOf = async ({
     index,
     name,
@@ -165,7 +165,7 @@ export async function cacheEntries(
     if (typeof code === 'string') return cache.entry(name, code);
     if (one === undefined || isChild(one.binding))
       return cache.entry(name, `${name} runs another program`);
-    const { spec, config, constant } = pathsOf(catalogue, one, cwd);
+    const { spec, config, constant } = pathsOf(project, one, cwd);
     if (selected.some((other) => other !== one && other.name === name))
       return cache.entry(name, `two models are named ${name}`);
     // The absolute path tells a shipped model, whose properties are not evaluated, from a copy.
@@ -176,7 +176,7 @@ export async function cacheEntries(
       coverage,
       resolve(cwd, config),
       one.wide,
-      catalogue.choice,
+      project.choice,
     ];
     const own =
       code === undefined ? [buildInputs(cwd, one.binding.protocol)] : [buildInputs(cwd), code];
@@ -207,27 +207,26 @@ function writePaths(cwd: string, file: string, outcomes: Outcomes, observer: Obs
  * The positions of the jobs, largest model first, so that the run does not end with one long job on
  * a single thread.
  */
-export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
+export function longestFirst(jobs: readonly Job[], project: Project): readonly number[] {
   const [first] = jobs;
   const order = jobs.map((_, i) => i);
   if (first === undefined || first.task.mode === 'simulate' || first.task.mode === 'replay')
     return order;
-  const states = modelsOfJobs(jobs, catalogue).map((one) => expectedStates(catalogue, one));
+  const states = modelsOfJobs(jobs, project).map((one) => expectedStates(project, one));
   return order.sort((a, b) => (states[b] ?? 0) - (states[a] ?? 0));
 }
 
-function modelsOfJobs(jobs: readonly Job[], catalogue: Catalogue): readonly Selected[] {
+function modelsOfJobs(jobs: readonly Job[], project: Project): readonly Selected[] {
   const [first] = jobs;
-  const selected =
-    first === undefined ? [] : selectWithWide(catalogue, first.model, first.task.mode);
+  const selected = first === undefined ? [] : selectWithWide(project, first.model, first.task.mode);
   return jobs.flatMap(({ index }) => selected[index] ?? []);
 }
 
-function firstJobs(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
-  const models = modelsOfJobs(jobs, catalogue).map((one, position) => ({
+function firstJobs(jobs: readonly Job[], project: Project): readonly number[] {
+  const models = modelsOfJobs(jobs, project).map((one, position) => ({
     position,
     protocol: one.binding.protocol,
-    states: expectedStates(catalogue, one),
+    states: expectedStates(project, one),
   }));
   return firstModels(
     models,

@@ -8,13 +8,14 @@ import { requireParts, titleOf } from '../../runner/index.ts';
 import {
   bindingsBelow,
   bindingsIn,
-  type Catalogue,
+  builtInProject,
   hasName,
   importBindings,
   isBindingFile,
   isInLockstep,
   modelsOf,
-  packageRoot,
+  type Project,
+  projectOf,
   refuseUnexported,
   wideModelsOf,
 } from '../../runner/index-node.ts';
@@ -25,15 +26,15 @@ import { isFolder, messageWithLine } from '../../support/index-node.ts';
  * Lockstep's own protocols load on demand, because they are a quarter of the command's code and a
  * user's binding needs none of it.
  */
-async function ownBindings(): Promise<Catalogue['bindings']> {
+async function ownBindings(): Promise<Project['bindings']> {
   return (await import('./own-bindings.ts')).bindings;
 }
 
 /** Whether a name such as `raft/small` is a model of one of Lockstep's own protocols. */
 export async function isOwnModel(name: string | undefined): Promise<boolean> {
   if (name === undefined || !name.includes('/')) return false;
-  const catalogue = { bindings: await ownBindings(), root: '' };
-  return [...modelsOf(catalogue), ...wideModelsOf(catalogue)].some((model) => hasName(model, name));
+  const project = builtInProject(await ownBindings());
+  return [...modelsOf(project), ...wideModelsOf(project)].some((model) => hasName(model, name));
 }
 
 /** Whether a name is `all`, one of Lockstep's protocols, or a part of one. */
@@ -63,13 +64,13 @@ export async function isBindingPath(argument: string): Promise<boolean> {
  * The bindings that an argument names: `all`, a protocol of this package or a part of one, or a
  * file that exports bindings.
  */
-export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
-  if (await isBindingPath(argument)) return fileCatalogue(argument, cwd);
+export async function projectFor(argument: string, cwd: string): Promise<Project> {
+  if (await isBindingPath(argument)) return fileProject(argument, cwd);
   const bindings = await ownBindings();
   const part = bindings.filter((b) => b.part !== undefined && titleOf(b) === argument);
-  if (part.length > 0) return { bindings: part, root: packageRoot() };
+  if (part.length > 0) return builtInProject(part);
   const chosen = bindings.filter((b) => argument === 'all' || b.protocol === argument);
-  if (chosen.length > 0) return { bindings: chosen, root: packageRoot() };
+  if (chosen.length > 0) return builtInProject(chosen);
   if (existsSync(resolve(cwd, argument)) || existsSync(resolve(cwd, `${argument}.tla`)))
     throw withHint(
       usageError(`${argument} is not a binding, which is a .ts, .js or .json file`),
@@ -80,7 +81,7 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
   );
 }
 
-async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
+async function fileProject(path: string, cwd: string): Promise<Project> {
   const file = resolve(cwd, path);
   if (!existsSync(file))
     throw withHint(
@@ -102,7 +103,7 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
       bindingsHint(cwd, file),
     );
   refuseUnexported(cwd, file);
-  return { bindings: found, root: dirname(file) };
+  return projectOf(found, dirname(file));
 }
 
 /** Lists the project's bindings, other than the file that has just failed. */

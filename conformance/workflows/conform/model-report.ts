@@ -83,7 +83,7 @@ export interface NamedInReplay {
   /** The models of `--model`. A model that no trace fits is a gap. */
   readonly models: readonly string[];
   /**
-   * A module or a configuration, and the positions of its bindings in the catalogue. A pass needs a
+   * A module or a configuration, and the positions of its bindings in the project. A pass needs a
    * trace for one of them. Titles would not do, because two bindings may have the same title.
    */
   readonly subject?: { readonly path: string; readonly bindings: readonly number[] };

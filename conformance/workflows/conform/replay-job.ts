@@ -4,17 +4,17 @@ import { resolve } from 'node:path';
 import { readTraceFile } from '../../engines/index-node.ts';
 import { INTERRUPTION, type LockstepProgress } from '../../runner/index.ts';
 import {
-  type Catalogue,
   limitOf,
   ownerOfTrace,
   type PlainReplayed,
+  type Project,
   type Replayed,
   type ReplayModel,
   Session,
   withChoice,
 } from '../../runner/index-node.ts';
 import { traceReport } from './explain-trace.ts';
-import { catalogueFor } from './load.ts';
+import { projectFor } from './load.ts';
 import { byModel, EXPLAINED, type Job, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport, type Watcher } from './run.ts';
 
@@ -31,7 +31,7 @@ const MAX_BYTES = 2 ** 29;
 const NO_PROGRESS: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
 
 let last:
-  | { readonly index: number; readonly catalogue: Catalogue; readonly session: Session }
+  | { readonly index: number; readonly project: Project; readonly session: Session }
   | undefined;
 
 export async function replayFiles(
@@ -42,17 +42,17 @@ export async function replayFiles(
   // A new run loads the models again, because their files may have changed.
   // Guards are counted per job, so a job that counts them needs fresh programs.
   if (last?.index !== index || coverage !== false || last.session.bytes() > MAX_BYTES) {
-    const catalogue = withChoice(await catalogueFor(argument, cwd), job.choice);
-    const wanted = { catalogue, cwd, model, config: task.config, coverage, audit: task.audit };
-    last = { index, catalogue, session: await Session.open(wanted, (text) => watcher.warn(text)) };
+    const project = withChoice(await projectFor(argument, cwd), job.choice);
+    const wanted = { project, cwd, model, config: task.config, coverage, audit: task.audit };
+    last = { index, project, session: await Session.open(wanted, (text) => watcher.warn(text)) };
   }
-  const { catalogue, session } = last;
+  const { project, session } = last;
   const reports: ModelReport[] = [];
   const used = new Map<string, ReplayModel>();
   const reportOf = (replayed: Replayed | PlainReplayed, inFull: boolean): ModelReport => {
-    const report = traceReport({ cwd, colors, catalogue, argument, task }, replayed, inFull);
+    const report = traceReport({ cwd, colors, project, argument, task }, replayed, inFull);
     const { binding } = 'on' in replayed ? replayed.on.about.selected : replayed;
-    return task.named?.subject?.bindings.includes(catalogue.bindings.indexOf(binding))
+    return task.named?.subject?.bindings.includes(project.bindings.indexOf(binding))
       ? { ...report, traces: report.traces.map((one) => ({ ...one, isOfSubject: true })) }
       : report;
   };

@@ -40,14 +40,12 @@ import {
   uncheckedProperties,
 } from '../../runner/index.ts';
 import {
-  type Catalogue,
   colorsFor,
   findSpec,
   hostedExplorer,
-  isOwnCatalogue,
   type ModelOptions,
   modelWords,
-  packageRoot,
+  type Project,
   pathsOf,
   type Selected,
   seeText,
@@ -110,7 +108,7 @@ export function boundsSentence(model: Model, isWide: boolean): string {
 export interface Context {
   readonly cwd: string;
   readonly colors: boolean;
-  readonly catalogue: Catalogue;
+  readonly project: Project;
   readonly selected: Selected;
   readonly model: Model;
   /** The protocol as the user named it. */
@@ -211,7 +209,7 @@ export function explain(
  * @param code the `file:line` of the user's code that the page shows beside the action
  */
 export function explorerOf(
-  { selected, catalogue, model, cwd }: Context,
+  { selected, project, model, cwd }: Context,
   path: readonly PathStep[],
   difference: StepDifference | undefined,
   code?: string,
@@ -220,16 +218,14 @@ export function explorerOf(
   // A link can only name one of the binding's own models.
   if (!binding.models.includes(bound)) return undefined;
   const title = titleOf(binding);
-  const isOwn =
-    catalogue.root === packageRoot() &&
-    catalogue.choice === undefined &&
-    binding.relation !== 'refines';
+  const showsCode =
+    project.isInExplorer && project.choice === undefined && binding.relation !== 'refines';
   const program = compileProgram(withoutProperties(model), plainLayout(model.module));
   const way = path.map(({ values }) => values);
-  const end = binding.open((typed) => endOf(machineFor(program, typed, isOwn), way));
+  const end = binding.open((typed) => endOf(machineFor(program, typed, showsCode), way));
   if (end === undefined) return undefined;
   const at = { ...end, difference };
-  if (isOwn) {
+  if (showsCode) {
     // The local page runs the same code, so it finds the difference itself, unless that is in a
     // trace.
     const { argv } = linkInProtocol(
@@ -243,7 +239,7 @@ export function explorerOf(
       hostedExplorer(cwd),
     );
   }
-  const { spec, ...options } = pathsOf(catalogue, selected, cwd);
+  const { spec, ...options } = pathsOf(project, selected, cwd);
   const files = findSpec(cwd, spec, options);
   // The command is shorter without a configuration that `explore` finds anyway.
   const implied = { ...options, config: undefined };
@@ -265,32 +261,30 @@ export function styleFor(enabled: boolean): ReportStyle {
 }
 
 function draftOf(
-  { argument, catalogue, selected, model, cwd }: Context,
+  { argument, project, selected, model, cwd }: Context,
   divergence: Divergence,
 ): TraceDraft {
   const trace = divergenceTrace(reportModel(model).variables, divergence);
   const protocol = argument === 'all' ? selected.binding.protocol : argument;
   const scope =
-    argument === 'all'
-      ? catalogue.bindings.filter((b) => b.protocol === protocol)
-      : catalogue.bindings;
-  const name = unambiguous({ ...catalogue, bindings: scope }, selected);
-  const { config, constant } = pathsOf(catalogue, selected, cwd);
+    argument === 'all' ? project.bindings.filter((b) => b.protocol === protocol) : project.bindings;
+  const name = unambiguous({ ...project, bindings: scope }, selected);
+  const { config, constant } = pathsOf(project, selected, cwd);
   // With a binding's --config, a replay would leave out the configuration's overrides.
   const unlisted = (): ModelOptions => {
-    const hasName = catalogue.choice?.module === undefined && !isOwnCatalogue(catalogue);
-    const own = (hasName ? unlistedModels(cwd, catalogue) : []).find(
+    const hasName = project.choice?.module === undefined && project.naming === 'files';
+    const own = (hasName ? unlistedModels(cwd, project) : []).find(
       (one) => resolve(cwd, one.config) === resolve(cwd, config),
     );
     return own ? { model: `${titleOf(selected.binding)}/${own.id}` } : { config };
   };
-  const chosen = catalogue.choice?.models === undefined ? { model: name } : unlisted();
+  const chosen = project.choice?.models === undefined ? { model: name } : unlisted();
   const words = modelWords({ ...chosen, constant });
   return {
     text: writeItfTrace(trace, model.heap),
     replay: [
       'conform',
-      catalogue.choice?.module ?? protocol,
+      project.choice?.module ?? protocol,
       ...words,
       '--mode',
       'replay',

@@ -2,17 +2,17 @@
 
 import { resolve } from 'node:path';
 import { type Acceptance, type Gap, gap, isDefault } from '../../runner/index.ts';
-import { acceptanceOf, type Catalogue, pathsOf, type Selected } from '../../runner/index-node.ts';
+import { acceptanceOf, type Project, pathsOf, type Selected } from '../../runner/index-node.ts';
 import { groupBy } from '../../support/index.ts';
 import { type ModelReport, type Origin, type Untaken, untakenNames } from './model-report.ts';
 
-export function originOf(catalogue: Catalogue, selected: Selected, cwd: string): Origin {
+export function originOf(project: Project, selected: Selected, cwd: string): Origin {
   const { binding } = selected;
   // `--config` has replaced the models that the binding lists.
   const listed =
-    catalogue.choice?.models === undefined ? binding.models : binding.open(({ models }) => models);
+    project.choice?.models === undefined ? binding.models : binding.open(({ models }) => models);
   const filesOf = (model: Selected['model']): string => {
-    const { spec, config } = pathsOf(catalogue, { ...selected, model }, cwd);
+    const { spec, config } = pathsOf(project, { ...selected, model }, cwd);
     return [spec, config].map((path) => resolve(cwd, path)).join('\n');
   };
   const own = selected.wide === undefined ? filesOf(selected.model) : undefined;

@@ -3,13 +3,12 @@ import { orUndefined, usageError } from '../../checker/index.ts';
 import { titleOf } from '../../runner/index.ts';
 import {
   type Caller,
-  type Catalogue,
   fullName,
-  isOwnCatalogue,
   isPlantedBug,
   type ModelChoice,
   type ModelOptions,
   modelOfConfig,
+  type Project,
   realPath,
   type Selected,
 } from '../../runner/index-node.ts';
@@ -34,13 +33,13 @@ import { boundTo } from './of-config.ts';
  */
 export function chooseForReplay(
   caller: Caller,
-  catalogue: Catalogue,
+  project: Project,
   { model, config, constant, module, subject }: ModelOptions,
   isGenerated: boolean,
 ): Pick<ModelOptions, 'model' | 'config'> & { readonly choice: ModelChoice | undefined } {
   const { cwd } = caller;
   refuseTwoModels({ model, config });
-  refuseWithoutModels(catalogue, { constant });
+  refuseWithoutModels(project, { constant });
   const unchanged = { choice: constant && { constant }, model, config };
   const only = (selected: readonly Selected[]): ModelChoice => ({
     constant,
@@ -48,47 +47,44 @@ export function chooseForReplay(
   });
   const asItIs = (selected: readonly Selected[]): ReturnType<typeof chooseForReplay> => ({
     choice: {
-      ...choiceOf(catalogue, selected, constant),
-      module: module && moduleOf(cwd, catalogue, selected),
+      ...choiceOf(project, selected, constant),
+      module: module && moduleOf(cwd, project, selected),
     },
     model: selected.map(({ name }) => name).join(','),
     config: undefined,
   });
   const isSound = (path: string): boolean => {
     const expected = orUndefined(() => modelOfConfig(cwd, path).expectation.verdict);
-    return !isOwnCatalogue(catalogue) && !isPlantedBug(path) && expected !== 'violates';
+    return !project.hasFixedModels && !isPlantedBug(path) && expected !== 'violates';
   };
 
   if (config !== undefined) {
-    const bound = orUndefined(() => boundTo(cwd, catalogue, { config, module })) ?? [];
+    const bound = orUndefined(() => boundTo(cwd, project, { config, module })) ?? [];
     const listed = bound.filter(({ binding, model: own }) => binding.models.includes(own));
-    if (subject === config) refuseMisread(cwd, catalogue, config, listed);
+    if (subject === config) refuseMisread(cwd, project, config, listed);
     // Listed models can share a configuration, and differ in their modules.
     if (listed.length === bound.length && listed.some((one) => one.model.spec !== undefined))
       return { ...unchanged, model: listed.map(({ name }) => name).join(','), config: undefined };
     const namesBinding =
       subject === undefined ||
-      bound.some(
-        ({ binding }) => realPath(catalogue.root, binding.spec) === realPath(cwd, subject),
-      );
+      bound.some(({ binding }) => realPath(project.root, binding.spec) === realPath(cwd, subject));
     if (!namesBinding && listed.length < bound.length && isSound(config)) return asItIs(bound);
     const named =
-      listed.length < bound.length ? module && moduleOf(cwd, catalogue, bound) : undefined;
+      listed.length < bound.length ? module && moduleOf(cwd, project, bound) : undefined;
     const isNarrowed = bound.length > 0 && (isGenerated || named !== undefined);
     return isNarrowed ? { ...unchanged, choice: { ...only(bound), module: named } } : unchanged;
   }
 
-  const { listed = [], unlisted = [] } =
-    model === undefined ? {} : lookUp(caller, catalogue, model);
+  const { listed = [], unlisted = [] } = model === undefined ? {} : lookUp(caller, project, model);
   const [first] = unlisted;
   if (first === undefined) return unchanged;
   if (unlisted.every((one) => isSound(one.config)))
-    return asItIs([...listed, ...unlisted.flatMap((one) => boundTo(cwd, catalogue, one))]);
+    return asItIs([...listed, ...unlisted.flatMap((one) => boundTo(cwd, project, one))]);
 
   const names = [...listed.map(({ name }) => name), ...unlisted.map(fullName)];
   if (names.length > 1)
     throw usageError(
       `A model that no binding lists must be replayed alone. Give --model one of: ${names.join(', ')}`,
     );
-  return { choice: only(boundTo(cwd, catalogue, first)), model: undefined, config: first.config };
+  return { choice: only(boundTo(cwd, project, first)), model: undefined, config: first.config };
 }

@@ -4,16 +4,15 @@ import { nearest, usageError } from '../../checker/index.ts';
 import { type AnyBinding, isDefault, titleOf } from '../../runner/index.ts';
 import {
   type Caller,
-  type Catalogue,
   extensionDistance,
   fullName,
   hasName,
   isCalled,
-  isOwnCatalogue,
   type ModelChoice,
   type ModelOptions,
   modelsOf,
   namesIn,
+  type Project,
   pathsOf,
   refuseOtherMeaning,
   type Selected,
@@ -38,18 +37,18 @@ export function refuseTwoModels({ model, config }: ModelOptions): void {
  */
 export function lookUp(
   caller: Caller,
-  catalogue: Catalogue,
+  project: Project,
   asked: string,
 ): { readonly listed: readonly Selected[]; readonly unlisted: readonly Unlisted[] } {
-  const all = [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
+  const all = [...modelsOf(project), ...wideModelsOf(project)];
   const names = namesIn(asked, all);
   const listed = all.filter((one) => names.some((name) => hasName(one, name)));
   const rest = names.filter((name) => !listed.some((one) => hasName(one, name)));
   // A trace binding has no models, which `selectModels` explains.
-  if (all.length === 0) selectModels(catalogue, asked, false);
+  if (all.length === 0) selectModels(project, asked, false);
 
-  const others = once(() => unlistedModels(caller.cwd, catalogue));
-  for (const one of hiddenByListed(caller.cwd, catalogue, asked))
+  const others = once(() => unlistedModels(caller.cwd, project));
+  for (const one of hiddenByListed(caller.cwd, project, asked))
     caller.err(
       `Warning: ${one.config} is left out, because its binding does not list it. Its name is ${fullName(one)}\n`,
     );
@@ -60,7 +59,7 @@ export function lookUp(
     if (found.length > 0)
       return found.map((one) => {
         const titles = one.titles.filter((title) => name.startsWith(`${title}/`));
-        return titles.length === 0 || isOwnCatalogue(catalogue) ? one : { ...one, titles };
+        return titles.length === 0 || project.naming === 'protocols' ? one : { ...one, titles };
       });
 
     const used = new Set(all.map(({ model }) => basename(model.config)));
@@ -71,11 +70,11 @@ export function lookUp(
 }
 
 /** A name that a binding lists selects no unlisted model. */
-function hiddenByListed(cwd: string, catalogue: Catalogue, asked: string): readonly Unlisted[] {
-  if (catalogue.bindings.length === 1 || isOwnCatalogue(catalogue)) return [];
-  const all = [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
+function hiddenByListed(cwd: string, project: Project, asked: string): readonly Unlisted[] {
+  if (project.bindings.length === 1 || project.naming === 'protocols') return [];
+  const all = [...modelsOf(project), ...wideModelsOf(project)];
   const names = namesIn(asked, all).filter((name) => all.some((one) => hasName(one, name)));
-  return unlistedModels(cwd, catalogue).filter(({ name }) => names.includes(name));
+  return unlistedModels(cwd, project).filter(({ name }) => names.includes(name));
 }
 
 /**
@@ -84,11 +83,11 @@ function hiddenByListed(cwd: string, catalogue: Catalogue, asked: string): reado
  */
 export function notSelected(
   cwd: string,
-  listed: Catalogue,
+  listed: Project,
   chosen: readonly AnyBinding[],
   { model }: ModelOptions,
 ): readonly string[] {
-  if (isOwnCatalogue(listed)) return [];
+  if (listed.naming === 'protocols') return [];
   const distance = extensionDistance(cwd);
   const isRelated = (a: AnyBinding, b: AnyBinding): boolean => {
     const [one, other] = [a, b].map(({ spec }) => spec && shownPath(listed, spec, cwd));
@@ -117,7 +116,7 @@ export function noSuchModel(name: string, known: readonly string[]): Error {
 
 /** The options need a binding with a specification of its own. @throws TlaError `usage` */
 export function refuseWithoutModels(
-  { bindings }: Catalogue,
+  { bindings }: Project,
   { config, constant }: ModelOptions,
 ): void {
   const option = config === undefined ? constant && '--constant' : '--config';
@@ -130,7 +129,7 @@ export function refuseWithoutModels(
 
 /** Describes some models as plain data. @throws TlaError `usage` */
 export function choiceOf(
-  catalogue: Catalogue,
+  project: Project,
   selected: readonly Selected[],
   constant: ModelOptions['constant'],
 ): ModelChoice {
@@ -140,7 +139,7 @@ export function choiceOf(
       `${wide.name} is a property-based test, which only conform runs, and only beside listed models`,
     );
   const models = selected.map(({ binding, model }) => ({
-    binding: catalogue.bindings.indexOf(binding),
+    binding: project.bindings.indexOf(binding),
     title: titleOf(binding),
     model: isDefault(model) ? model : { ...model, size: 'default' as const },
   }));
@@ -148,33 +147,32 @@ export function choiceOf(
 }
 
 /**
- * Splits the options into a change of the catalogue, for `withChoice`, and the value of `--model`
+ * Splits the options into a change of the project, for `withChoice`, and the value of `--model`
  * that then selects from it.
  * @throws TlaError
  */
 export function chooseModels(
   caller: Caller,
-  catalogue: Catalogue,
+  project: Project,
   options: ModelOptions,
 ): { readonly choice: ModelChoice | undefined; readonly model: string | undefined } {
   const { cwd } = caller;
   const { model, config, constant } = options;
   refuseTwoModels(options);
-  refuseWithoutModels(catalogue, options);
-  const { listed = [], unlisted = [] } =
-    model === undefined ? {} : lookUp(caller, catalogue, model);
+  refuseWithoutModels(project, options);
+  const { listed = [], unlisted = [] } = model === undefined ? {} : lookUp(caller, project, model);
   if (config === undefined && unlisted.length === 0)
     return { choice: constant && { constant }, model };
 
   const added =
     config === undefined
-      ? unlisted.flatMap((one) => boundTo(cwd, catalogue, one))
-      : boundTo(cwd, catalogue, { config, module: options.module });
+      ? unlisted.flatMap((one) => boundTo(cwd, project, one))
+      : boundTo(cwd, project, { config, module: options.module });
   if (config !== undefined && options.module === undefined)
-    refuseMisread(cwd, catalogue, config, added);
-  const module = options.module && moduleOf(cwd, catalogue, added);
+    refuseMisread(cwd, project, config, added);
+  const module = options.module && moduleOf(cwd, project, added);
   return {
-    choice: { ...choiceOf(catalogue, [...listed, ...added], constant), module },
+    choice: { ...choiceOf(project, [...listed, ...added], constant), module },
     model: undefined,
   };
 }
@@ -182,22 +180,22 @@ export function chooseModels(
 /** A listed model that names a module has said how its configuration is to be read. */
 export function refuseMisread(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   config: string,
   bound: readonly Selected[],
 ): void {
   for (const one of bound) {
     const isListed = one.binding.models.includes(one.model);
-    if (!isListed || (one.model.spec === undefined && !isOwnCatalogue(catalogue)))
-      refuseOtherMeaning(cwd, config, pathsOf(catalogue, one, cwd).spec);
+    if (!isListed || (one.model.spec === undefined && !project.hasFixedModels))
+      refuseOtherMeaning(cwd, config, pathsOf(project, one, cwd).spec);
   }
 }
 
 /** The module that runs. It extends the named one if the binding's specification does. */
 export function moduleOf(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   [first]: readonly Selected[],
 ): string | undefined {
-  return first && pathsOf(catalogue, first, cwd).spec;
+  return first && pathsOf(project, first, cwd).spec;
 }

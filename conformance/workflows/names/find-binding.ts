@@ -7,16 +7,16 @@ import { titleOf } from '../../runner/index.ts';
 import {
   bindingsBelow,
   type Caller,
-  type Catalogue,
   extensionDistance,
   isBindingFile,
   isInLockstep,
   isSpecFile,
   modelOfConfig,
+  type Project,
   packageRoot,
 } from '../../runner/index-node.ts';
 import { readText, readTextFile, shellLine } from '../../support/index-node.ts';
-import { catalogueFor } from '../conform/load.ts';
+import { projectFor } from '../conform/load.ts';
 import { closest, listedWith } from './of-config.ts';
 import { filesToRun } from './project-bindings.ts';
 
@@ -40,12 +40,12 @@ export async function onlyBinding(io: Caller): Promise<string | undefined> {
 async function filesWith(
   cwd: string,
   paths: readonly string[],
-  test: (catalogue: Catalogue) => boolean,
+  test: (project: Project) => boolean,
 ): Promise<readonly string[]> {
   const found: string[] = [];
   for (const { file } of isInLockstep(cwd) ? [] : bindingsBelow(cwd).bindings) {
     const text = readTextFile(resolve(cwd, file));
-    if (paths.some((path) => text.includes(basename(path))) && test(await catalogueFor(file, cwd)))
+    if (paths.some((path) => text.includes(basename(path))) && test(await projectFor(file, cwd)))
       found.push(file);
   }
   return found;
@@ -57,7 +57,7 @@ export async function findBindingOf(
   ...specs: readonly string[]
 ): Promise<string | undefined> {
   const wanted = specs.map((spec) => resolve(io.cwd, spec));
-  const binds = ({ bindings, root }: Catalogue): boolean =>
+  const binds = ({ bindings, root }: Project): boolean =>
     bindings.some(({ spec }) => spec && wanted.includes(resolve(root, spec)));
   return theOnly(io, await filesWith(io.cwd, specs, binds));
 }
@@ -123,7 +123,7 @@ async function protocolIn(
   const real = realpathSync(folder);
   if (dirname(real) !== join(packageRoot(), 'spec')) return undefined;
 
-  const { bindings, root } = await catalogueFor('all', io.cwd);
+  const { bindings, root } = await projectFor('all', io.cwd);
   const own = bindings.filter(({ spec }) => join(root, dirname(spec)) === real);
   const [nearest] = closest(own, ({ spec }) => distanceTo(join(folder, basename(spec))));
   if (nearest !== undefined) io.err(`Found Lockstep's own protocol ${titleOf(nearest)}\n`);
@@ -133,7 +133,7 @@ async function protocolIn(
 /** Finds the binding that lists a configuration, or else that of its module. @throws TlaError */
 export async function codeOfConfig(io: Caller, config: string): Promise<string> {
   const { cwd } = io;
-  const lists = (catalogue: Catalogue): boolean => listedWith(cwd, catalogue, config).length > 0;
+  const lists = (project: Project): boolean => listedWith(cwd, project, config).length > 0;
   const file = theOnly(io, await filesWith(cwd, [config], lists));
   if (file !== undefined) return file;
 

@@ -1,34 +1,34 @@
 /** Selects the models in which `mutate` tries the mutants of Lockstep's own protocols. */
 import { usageError } from '../../checker/index.ts';
-import type { Catalogue as Mutants } from '../../mutation/index.ts';
-import { cataloguesOf, type Request } from '../../mutation/index-node.ts';
+import type { FaultList } from '../../mutation/index.ts';
+import { faultListsOf, type Request } from '../../mutation/index-node.ts';
 import {
   type Caller,
-  type Catalogue,
   type ModelOptions,
   modelWords,
+  type Project,
   selectModels,
   withChoice,
 } from '../../runner/index-node.ts';
 import { Interrupted, shellLine } from '../../support/index-node.ts';
 import { compare } from '../conform/job.ts';
-import { catalogueFor } from '../conform/load.ts';
+import { projectFor } from '../conform/load.ts';
 import { choiceOf, chooseModels } from './choose.ts';
 
 type ProtocolRequest = Request & { readonly protocol: string; readonly generated?: boolean };
 type Interruptible = Caller & { interrupted(): boolean };
 
-/** The catalogues that have some of the requested mutants. */
-function wantedBy(request: ProtocolRequest): readonly Mutants[] {
+/** The fault lists that have some of the requested mutants. */
+function wantedBy(request: ProtocolRequest): readonly FaultList[] {
   const { generated, only } = request;
-  return cataloguesOf(request).filter(({ beside, mutants }) =>
+  return faultListsOf(request).filter(({ beside, mutants }) =>
     generated ? beside === undefined : mutants.some(({ id }) => only?.includes(id) ?? true),
   );
 }
 
 /**
- * A catalogue of mutants lists its own models, and a request that names one of those stays as it
- * is. For any other model, the catalogues get the models that `conform` would select.
+ * A fault list lists its own models, and a request that names one of those stays as it
+ * is. For any other model, the fault lists get the models that `conform` would select.
  * @throws TlaError `usage`
  */
 export async function withChosenModels(
@@ -38,13 +38,13 @@ export async function withChosenModels(
 ): Promise<Request & { readonly leftOut?: readonly string[] }> {
   const { protocol, generated } = request;
   const wanted = wantedBy(request);
-  const lists = (one: Mutants): boolean =>
+  const lists = (one: FaultList): boolean =>
     [one, ...(generated ? (one.others ?? []) : [])].some(({ models }) =>
       models.some((model) => model.name === (options.model ?? model.name)),
     );
   if ((options.config ?? options.constant) === undefined && wanted.every(lists)) return request;
 
-  const listed = await catalogueFor(protocol, io.cwd);
+  const listed = await projectFor(protocol, io.cwd);
   const chosen = chooseModels(io, listed, options);
   const { models = [], constant } = chosen.choice?.models
     ? chosen.choice
@@ -54,13 +54,13 @@ export async function withChosenModels(
     models: models.filter(({ title }) => wanted.some((one) => one.protocol === title)),
   };
 
-  const catalogues = wanted.map((one) => ({
+  const faultLists = wanted.map((one) => ({
     ...one,
     others: [],
     models: models.filter(({ title }) => title === one.protocol).map(({ model }) => model),
   }));
-  const without = catalogues.filter((one) => one.models.length === 0).map((one) => one.protocol);
-  if (without.length > 0 && (without.length === catalogues.length || request.only !== undefined))
+  const without = faultLists.filter((one) => one.models.length === 0).map((one) => one.protocol);
+  if (without.length > 0 && (without.length === faultLists.length || request.only !== undefined))
     throw usageError(`The mutants belong to ${without.join(', ')}, which cannot run this model`);
 
   await requirePass(io, protocol, withChoice(listed, choice), options);
@@ -68,7 +68,7 @@ export async function withChosenModels(
     ...request,
     model: undefined,
     choice,
-    catalogues: catalogues.filter((one) => one.models.length > 0),
+    faultLists: faultLists.filter((one) => one.models.length > 0),
     leftOut: without.map(
       (title) => `Left out: the mutants of ${title}, which cannot run this model.`,
     ),
@@ -79,14 +79,14 @@ export async function withChosenModels(
 async function requirePass(
   io: Interruptible,
   argument: string,
-  catalogue: Catalogue,
+  project: Project,
   options: ModelOptions,
 ): Promise<void> {
   const task = { mode: 'exhaustive', maxStates: undefined } as const;
   const job = { argument, cwd: io.cwd, colors: false, coverage: false, task };
-  for (const selected of selectModels(catalogue, undefined, false)) {
+  for (const selected of selectModels(project, undefined, false)) {
     io.err(`Comparing the original code in ${selected.name}\n`);
-    const { reports, cut } = await compare(catalogue, selected, job, {
+    const { reports, cut } = await compare(project, selected, job, {
       warn: (text) => io.err(`Warning: ${text}\n`),
       progress() {
         if (io.interrupted()) throw new Interrupted();

@@ -3,14 +3,13 @@ import { dirname, join, parse, relative, resolve } from 'node:path';
 import { loadModel, orUndefined, type Source, usageError } from '../../checker/index.ts';
 import { type AnyBinding, commentsOf, titleOf } from '../../runner/index.ts';
 import {
-  type Catalogue,
   extensionDistance,
   findConfig,
   findSpec,
-  isOwnCatalogue,
   type ModelOptions,
   modelOfConfig,
   modelsOf,
+  type Project,
   pathsOf,
   realPath,
   recordedFor,
@@ -37,11 +36,11 @@ export function closest(
 }
 
 /** The models that the bindings list with this configuration. */
-export function listedWith(cwd: string, catalogue: Catalogue, config: string): readonly Selected[] {
-  return modelsOf(catalogue).filter(
+export function listedWith(cwd: string, project: Project, config: string): readonly Selected[] {
+  return modelsOf(project).filter(
     (one) =>
       !('kit' in one.binding) &&
-      realPath(cwd, pathsOf(catalogue, one, cwd).config) === realPath(cwd, config),
+      realPath(cwd, pathsOf(project, one, cwd).config) === realPath(cwd, config),
   );
 }
 
@@ -75,12 +74,12 @@ function moduleOf(
  */
 function bindingsFor(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   config: Source,
   named: string | undefined,
 ): { readonly bindings: readonly AnyBinding[]; readonly module?: string } {
-  const all = catalogue.bindings.filter((one) => one.spec && !('kit' in one));
-  const specOf = ({ spec }: AnyBinding): string => shownPath(catalogue, spec, cwd);
+  const all = project.bindings.filter((one) => one.spec && !('kit' in one));
+  const specOf = ({ spec }: AnyBinding): string => shownPath(project, spec, cwd);
   const distance = extensionDistance(cwd);
   const module =
     named !== undefined ? { path: named, isStated: true } : moduleOf(cwd, config, all.map(specOf));
@@ -111,9 +110,9 @@ function bindingsFor(
 type Wanted = Pick<Unlisted, 'config'> & Partial<Unlisted> & Pick<ModelOptions, 'module'>;
 
 /** Makes a configuration a model of each binding that can run it. @throws TlaError */
-export function boundTo(cwd: string, whole: Catalogue, wanted: Wanted): readonly Selected[] {
+export function boundTo(cwd: string, whole: Project, wanted: Wanted): readonly Selected[] {
   const { config: given, name: shortName, module: named, titles } = wanted;
-  const catalogue = {
+  const project = {
     ...whole,
     bindings: whole.bindings.filter((one) => titles?.includes(titleOf(one)) ?? true),
   };
@@ -123,31 +122,31 @@ export function boundTo(cwd: string, whole: Catalogue, wanted: Wanted): readonly
     );
   const config = findConfig(cwd, '', { config: given });
   const distance = extensionDistance(cwd);
-  const listed = listedWith(cwd, catalogue, config.path).filter(
-    (one) => named === undefined || distance(pathsOf(catalogue, one, cwd).spec, named) < Infinity,
+  const listed = listedWith(cwd, project, config.path).filter(
+    (one) => named === undefined || distance(pathsOf(project, one, cwd).spec, named) < Infinity,
   );
-  if (listed.length > 0 && isOwnCatalogue(catalogue)) return listed;
+  if (listed.length > 0 && project.hasFixedModels) return listed;
   // Another binding of the same module can run the configuration too.
   const [first] = listed;
 
   const { bindings, module } = bindingsFor(
     cwd,
-    catalogue,
+    project,
     config,
-    first === undefined ? named : pathsOf(catalogue, first, cwd).spec,
+    first === undefined ? named : pathsOf(project, first, cwd).spec,
   );
   const name = shortName ?? parse(config.path).base;
   const isWalked = recordedFor(cwd, config.path)?.size === 'walks';
-  // A further binding of one of our specifications runs whole steps of a server, and needs
-  // configurations that are written for it.
-  const chosen = isOwnCatalogue(catalogue) ? uniqueBy(bindings, ({ spec }) => spec) : bindings;
+  // With fixed models, a further binding of a specification runs whole steps of a server, and
+  // needs configurations that are written for it.
+  const chosen = project.hasFixedModels ? uniqueBy(bindings, ({ spec }) => spec) : bindings;
   const added = chosen
     .filter((binding) => !listed.some((one) => one.binding === binding))
     .map((binding): Selected => {
       const spec =
-        module === undefined ? resolve(catalogue.root, binding.spec) : resolve(cwd, module);
+        module === undefined ? resolve(project.root, binding.spec) : resolve(cwd, module);
       const paths = {
-        spec: relative(catalogue.root, spec),
+        spec: relative(project.root, spec),
         config: relative(dirname(spec), resolve(cwd, config.path)),
       };
       return {

@@ -5,7 +5,6 @@
 import { usageError } from '../../checker/index.ts';
 import { isDefault } from '../../runner/index.ts';
 import {
-  type Catalogue,
   extensionDistance,
   hasName,
   isCalled,
@@ -13,6 +12,7 @@ import {
   modelOfConfig,
   modelsOf,
   namesIn,
+  type Project,
   pathsOf,
   realPath,
   type Selected,
@@ -38,17 +38,16 @@ interface OfModule {
  */
 export function selectOfModule(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   spec: string,
   { model: asked, config }: ModelOptions,
 ): OfModule {
   const distance = extensionDistance(cwd);
-  const listed = [...modelsOf(catalogue), ...wideModelsOf(catalogue)].filter(
-    (one) =>
-      !('kit' in one.binding) && distance(pathsOf(catalogue, one, cwd).spec, spec) < Infinity,
+  const listed = [...modelsOf(project), ...wideModelsOf(project)].filter(
+    (one) => !('kit' in one.binding) && distance(pathsOf(project, one, cwd).spec, spec) < Infinity,
   );
   const unlisted = once(() =>
-    unlistedModels(cwd, catalogue).filter(
+    unlistedModels(cwd, project).filter(
       (one) => distance(modelOfConfig(cwd, one.config).spec, spec) < Infinity,
     ),
   );
@@ -63,7 +62,7 @@ export function selectOfModule(
   const defaults = (): readonly (Selected | Unlisted)[] => {
     const usual = listed.filter(({ model, wide }) => isDefault(model) || wide !== undefined);
     if (config === undefined) return usual;
-    const own = listedWith(cwd, catalogue, config).filter(({ name }) =>
+    const own = listedWith(cwd, project, config).filter(({ name }) =>
       listed.some((one) => one.name === name),
     );
     if (own.length > 0) return [...usual, ...own];

@@ -4,10 +4,9 @@
  */
 import type { AnyBinding } from '../../runner/index.ts';
 import {
-  type Catalogue,
   extensionDistance,
-  isOwnCatalogue,
   type ModelOptions,
+  type Project,
   selectWithWide,
   shownPath,
 } from '../../runner/index-node.ts';
@@ -15,32 +14,28 @@ import type { NamedInReplay } from '../conform/model-report.ts';
 import { boundTo, closest } from './of-config.ts';
 
 /** A module's own bindings come before those of its extensions, and then those of its bases. */
-function bindingsOf(cwd: string, catalogue: Catalogue, subject: string): readonly AnyBinding[] {
+function bindingsOf(cwd: string, project: Project, subject: string): readonly AnyBinding[] {
   if (/\.cfg$/i.test(subject))
-    return boundTo(cwd, catalogue, { config: subject }).map(({ binding }) => binding);
+    return boundTo(cwd, project, { config: subject }).map(({ binding }) => binding);
 
   const distance = extensionDistance(cwd);
-  const all = catalogue.bindings.filter(({ spec }) => spec);
-  const specOf = ({ spec }: AnyBinding): string => shownPath(catalogue, spec, cwd);
+  const all = project.bindings.filter(({ spec }) => spec);
+  const specOf = ({ spec }: AnyBinding): string => shownPath(project, spec, cwd);
   const extending = closest(all, (one) => distance(specOf(one), subject));
   return extending.length > 0 ? extending : closest(all, (one) => distance(subject, specOf(one)));
 }
 
 export function namedInReplay(
   cwd: string,
-  catalogue: Catalogue,
+  project: Project,
   { subject, model }: ModelOptions,
 ): NamedInReplay {
-  const isOwn = isOwnCatalogue(catalogue);
-  // A short name such as `small` is a model of many of our protocols, and a trace fits only one.
-  const hasModels = model !== undefined && (!isOwn || model.includes(','));
-  const models = hasModels
-    ? selectWithWide(catalogue, model, 'replay').map(({ name }) => name)
-    : [];
-  if (subject === undefined || isOwn) return { models };
+  const isByProtocol = project.naming === 'protocols';
+  // A short name such as `small` is a model of many protocols, and a trace fits only one.
+  const hasModels = model !== undefined && (!isByProtocol || model.includes(','));
+  const models = hasModels ? selectWithWide(project, model, 'replay').map(({ name }) => name) : [];
+  if (subject === undefined || isByProtocol) return { models };
 
-  const bindings = bindingsOf(cwd, catalogue, subject).map((one) =>
-    catalogue.bindings.indexOf(one),
-  );
+  const bindings = bindingsOf(cwd, project, subject).map((one) => project.bindings.indexOf(one));
   return { models, subject: { path: subject, bindings } };
 }

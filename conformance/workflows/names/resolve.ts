@@ -11,17 +11,16 @@ import { orUndefined, usageError, withHint } from '../../checker/index.ts';
 import type { BoundModel } from '../../runner/index.ts';
 import {
   type Caller,
-  type Catalogue,
   fileKindOf,
   fullName,
   isCalled,
   isInLockstep,
-  isOwnCatalogue,
   isPlainModule,
   type ModelOptions,
   modelOfConfig,
   namesIn,
   nearModule,
+  type Project,
   pathsOf,
   recordedFor,
   type Selected,
@@ -29,13 +28,13 @@ import {
 } from '../../runner/index-node.ts';
 import { uniqueBy } from '../../support/index.ts';
 import { readText, shellLine } from '../../support/index-node.ts';
-import { catalogueFor, isProtocol, protocolList } from '../conform/load.ts';
+import { isProtocol, projectFor, protocolList } from '../conform/load.ts';
 import { lookUp, noSuchModel, refuseTwoModels, refuseWithoutModels } from './choose.ts';
 import { codeOfConfig, codeOfModule, noBinding } from './find-binding.ts';
 import { boundTo, USUAL_WALKS } from './of-config.ts';
 import { selectOfModule } from './of-module.ts';
 
-/** The argument for `catalogueFor`, and the options that select the named model from it. */
+/** The argument for `projectFor`, and the options that select the named model from it. */
 export interface NamedCode extends ModelOptions {
   readonly argument: string;
 }
@@ -49,7 +48,7 @@ export interface NamedModel {
   /** Set if the model is too large to search. */
   readonly walks?: BoundModel['walks'];
   /** Set if the model was found through a binding. */
-  readonly code?: { readonly catalogue: Catalogue; readonly selected: Selected };
+  readonly code?: { readonly project: Project; readonly selected: Selected };
 }
 
 export type NamedModels = readonly [NamedModel, ...NamedModel[]];
@@ -106,21 +105,21 @@ async function findModuleCode(
   const { model, config, constant } = options;
   if (config !== undefined) return { argument, module: spec };
 
-  const catalogue = await catalogueFor(argument, cwd);
+  const project = await projectFor(argument, cwd);
   if (isExtension)
     return {
       argument,
-      model: selectOfModule(cwd, catalogue, spec, { model, config: spec.replace(/tla$/i, 'cfg') })
+      model: selectOfModule(cwd, project, spec, { model, config: spec.replace(/tla$/i, 'cfg') })
         .model,
     };
   // A module stands for its whole file of bindings, as long as its own models are among those that
   // run. Constants apply to the module alone.
   if (
     model === undefined &&
-    (constant === undefined || isOwnCatalogue(catalogue) || catalogue.bindings.length === 1)
+    (constant === undefined || project.naming === 'protocols' || project.bindings.length === 1)
   )
     return { argument };
-  const own = selectOfModule(cwd, catalogue, spec, { model });
+  const own = selectOfModule(cwd, project, spec, { model });
   return own.isListed && constant === undefined ? { argument } : { argument, model: own.model };
 }
 
@@ -153,19 +152,19 @@ async function modelsOfCode(
   options: ModelOptions,
 ): Promise<readonly NamedModel[]> {
   const { cwd } = caller;
-  const catalogue = await catalogueFor(argument, cwd);
-  refuseWithoutModels(catalogue, options);
+  const project = await projectFor(argument, cwd);
+  refuseWithoutModels(project, options);
   const named = (selected: Selected): NamedModel => ({
     name: selected.name,
-    ...pathsOf(catalogue, selected, cwd),
+    ...pathsOf(project, selected, cwd),
     walks: selected.model.walks ?? (selected.model.size === 'walks' ? USUAL_WALKS : undefined),
-    code: { catalogue, selected },
+    code: { project, selected },
   });
   if (options.config !== undefined)
-    return boundTo(cwd, catalogue, { config: options.config }).map(named);
-  if (options.model === undefined) return selectModels(catalogue, undefined, false).map(named);
+    return boundTo(cwd, project, { config: options.config }).map(named);
+  if (options.model === undefined) return selectModels(project, undefined, false).map(named);
 
-  const { listed, unlisted } = lookUp(caller, catalogue, options.model);
+  const { listed, unlisted } = lookUp(caller, project, options.model);
   const wide = listed.filter((one) => one.wide !== undefined).map(({ name }) => name);
   if (wide.length === 0)
     return [
@@ -187,8 +186,8 @@ async function modelsOfModule(
   try {
     const found = await codeOfModule(caller, spec);
     if (found !== undefined) {
-      const catalogue = await catalogueFor(found.argument, cwd);
-      const { model } = selectOfModule(cwd, catalogue, spec, { model: asked });
+      const project = await projectFor(found.argument, cwd);
+      const { model } = selectOfModule(cwd, project, spec, { model: asked });
       return await modelsOfCode(caller, found.argument, { model });
     }
   } catch (error) {

@@ -20,6 +20,7 @@ import {
   type Budget,
   checkBinding,
   type Observers,
+  projectOf,
   type Selected,
 } from '../../runner/index-node.ts';
 import { Interrupted } from '../../support/index-node.ts';
@@ -45,7 +46,7 @@ export async function checkVersion(
   budget: Budget,
   observers: Observers,
 ): Promise<LockstepResult> {
-  const { isShipped } = job;
+  const { rigour } = job;
   const { result } = await checkBinding(
     {
       selected: { ...selected, binding },
@@ -53,9 +54,9 @@ export async function checkVersion(
       program: () => program,
       root: rootOf(job),
       cwd: job.cwdInSnapshot,
-      isShipped,
+      rigour,
     },
-    isShipped ? { ...budget, audit: 'off' } : budget,
+    rigour === 'light' ? { ...budget, audit: 'off' } : budget,
     observers,
   );
   return result;
@@ -120,7 +121,7 @@ export function searchFindings(
     ...summary,
     hasPassed,
     leftOut: hasPassed ? undefined : faultOf(result, job.maxStates),
-    notChecked: job.isShipped || isLook ? undefined : properties?.notChecked,
+    notChecked: job.rigour === 'light' || isLook ? undefined : properties?.notChecked,
     unproved: whyUnproved(caveats),
     hasAllOrders: result.sameness?.hasAllForms ?? true,
   };
@@ -165,13 +166,13 @@ export async function search(
   const selected = selectedIn(version.binding, job);
   const budget: Budget = { ceiling, skips };
   const searched = await checkVersion(job, version, selected, budget, { onProgress });
-  if (job.isShipped) return searched;
+  if (job.rigour === 'light') return searched;
 
   const { binding, model } = version;
   const context: Context = {
     cwd: job.cwdInSnapshot,
     colors: false,
-    catalogue: { bindings: [binding], root: job.after.home },
+    project: projectOf([binding], job.after.home),
     selected,
     model,
     argument: job.binding,

@@ -102,8 +102,8 @@ const fingerprints = new WeakMap<ResolvedModule, Loaded['hashes']>();
 
 /** The ordinary models of some bindings, followed by their property-based tests. */
 export function allModelsOf(bindings: readonly AnyBinding[]): readonly Selected[] {
-  const catalogue = { bindings, root: '' };
-  return [...modelsOf(catalogue), ...wideModelsOf(catalogue)];
+  const project = { bindings };
+  return [...modelsOf(project), ...wideModelsOf(project)];
 }
 
 export function checksOf(bindings: readonly AnyBinding[], home: string): Checks {

@@ -23,7 +23,7 @@ export function evidenceOf(
   changed: readonly string[],
 ): Evidence {
   const isContained =
-    !after.isOwn &&
+    !after.isPure &&
     [before, after].every((one) => !one.bindings.some(isChild) && isSelfContained(ts, one));
   return { isContained, isSameCode: isContained && isSameCode(ts, before, after, changed) };
 }

@@ -2,11 +2,13 @@
  * The job of reviewing one model, and its result. Both are plain data, because they pass between
  * threads.
  */
+
 import type { StateLink } from '../../explorer/index.ts';
 import type {
   Caveat,
   DivergenceDocument,
   LockstepResult,
+  Rigour,
   SpaceTime,
   Stop,
 } from '../../runner/index.ts';
@@ -59,11 +61,8 @@ export interface ModelJob extends LinkedModel {
   readonly isConfined?: boolean;
   /** Set for a look. It counts only if it refutes, unless the review is quick. */
   readonly look?: Look | undefined;
-  /**
-   * True for one of Lockstep's own models with an unchanged specification. The tests of the project
-   * have checked its properties, and audited it.
-   */
-  readonly isShipped: boolean;
+  /** The project's rigour if the specification is unchanged, and otherwise `full`. */
+  readonly rigour: Rigour;
   /**
    * The changed functions whose calls are compared, if the code differs only through them. The old
    * version runs only once a call has differed.

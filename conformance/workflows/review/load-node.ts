@@ -1,22 +1,20 @@
 /** Copies the two versions of a review, and loads their bindings and models. */
 import { join, posix } from 'node:path';
 import { usageError, withHint } from '../../checker/index.ts';
-import { loadCompiler } from '../../mutation/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { bindingsIn, hasName, type Selected } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
-import { affectedBindings, type Narrowed, OWN_ENTRY } from './affected-node.ts';
 import { allModelsOf, checksOf } from './checks-node.ts';
-import { type Compile, CompiledModules } from './compiled-node.ts';
-import type { Range, Repository } from './repository-node.ts';
+import type { Repository, Selection } from './repository-node.ts';
+import type { ReviewedProject } from './request.ts';
 import type { ScopeOptions } from './scope-node.ts';
-import { Snapshot, writeText } from './snapshot-node.ts';
+import { Snapshot } from './snapshot-node.ts';
 import {
   type Both,
+  type Compile,
+  compileOnce,
   exportsOf,
-  isOwnEntry,
-  isOwnInput,
   loadable,
   type Ready,
   readVersion,
@@ -31,59 +29,36 @@ const SHARED_PACKAGES =
 export type Loaded = Omit<Ready, 'checks'>;
 
 /**
- * @param entry the module that exports the bindings, relative to the root of the repository
  * @param folder a temporary folder that exists until the review ends
  * @throws TlaError `usage` if the bindings cannot be loaded
  */
 export async function loadVersions(
   repository: Repository,
-  { range, model }: ScopeOptions,
-  { entry, folder }: { readonly entry: string; readonly folder: string },
+  { range, model, project }: ScopeOptions,
+  folder: string,
 ): Promise<Both<Loaded> & { readonly compile: Compile }> {
-  const compiled = new CompiledModules(repository.root);
-  const isOwn = isOwnEntry(repository.root, entry);
+  const { entry, inputs, containsEngine } = project;
+  const compile = compileOnce();
   const hasSameModels =
-    isOwn && repository.changed(range).every((file) => /^src\/.*\.ts$|\.md$/.test(file));
-  // The user may name a model of any binding.
-  const mayNarrow = hasSameModels && entry === OWN_ENTRY && model === undefined;
-  const narrowed = mayNarrow ? narrow(repository, range) : undefined;
+    containsEngine && repository.changed(range).every((file) => /^src\/.*\.ts$|\.md$/.test(file));
 
   const copy = (commit: string | undefined, name: 'old' | 'new'): Snapshot => {
-    const isNeeded = (path: string): boolean => {
-      if (path.startsWith('spec/') && hasSameModels && name === 'old') return false;
-      return isOwnInput(path) && !(path.endsWith('.ts') && narrowed?.modules.has(path) === false);
-    };
-    const snapshot = new Snapshot(
-      repository,
-      commit,
-      join(folder, name),
-      isOwn ? isNeeded : undefined,
-    );
-    if (narrowed !== undefined) writeText(join(snapshot.root, entry), narrowed.text);
-    return snapshot;
+    const needsModels = !hasSameModels || name === 'new';
+    const isNeeded: Selection | undefined =
+      inputs && ((path) => inputs(path) && (needsModels || !path.startsWith('spec/')));
+    return new Snapshot(repository, commit, join(folder, name), isNeeded);
   };
 
   const base = copy(range.base, 'old');
   const oldVersion = (same?: Loaded): Promise<Loaded> | undefined =>
-    isFile(base.root, entry) ? versionOf(base, range.names[0], entry, compiled, same) : undefined;
+    isFile(base.root, entry) ? versionOf(base, range.names[0], project, compile, same) : undefined;
   const earlier = hasSameModels ? undefined : await oldVersion();
-  const after = await versionOf(copy(range.head, 'new'), range.names[1], entry, compiled);
+  const after = await versionOf(copy(range.head, 'new'), range.names[1], project, compile);
   const before =
     (hasSameModels ? await oldVersion(after) : earlier) ?? withoutBindings(base, after);
-  compiled.keep();
 
   requireModels(before, after, model);
-  return { before, after, hasSameModels, compile: compiled.compile };
-}
-
-/** Only the working tree is narrowed, because git would need a process for each module. */
-function narrow(repository: Repository, range: Range): Narrowed | undefined {
-  if (range.head !== undefined) return undefined;
-  const changed = repository.changed(range);
-  return affectedBindings(loadCompiler(), changed, (path) => [
-    repository.textOf(undefined, path),
-    ...(changed.includes(path) ? [repository.textOf(range.base, path)] : []),
-  ]);
+  return { before, after, hasSameModels, compile };
 }
 
 /** @throws TlaError `usage` if there is no model, or none with the name that the user gave */
@@ -106,7 +81,7 @@ export function withChecks(
   const wanted = [...before.bindings, ...after.bindings].filter(isWanted);
   const configs = new Set(allModelsOf(wanted).map(configOf));
   const ready = (version: Loaded): Ready => {
-    if (after.isOwn) version.snapshot.add((path) => configs.has(path));
+    if (after.inputs !== undefined) version.snapshot.add((path) => configs.has(path));
     return { ...version, checks: checksOf(version.bindings.filter(isWanted), version.loaded.home) };
   };
 
@@ -127,10 +102,11 @@ function configOf({ binding, model }: Selected): string {
 async function versionOf(
   snapshot: Snapshot,
   name: string,
-  entry: string,
-  { compile }: CompiledModules,
+  project: ReviewedProject,
+  compile: Compile,
   same?: Loaded,
 ): Promise<Loaded> {
+  const { entry, rigour, containsEngine } = project;
   if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}`);
   const refuse = (error: unknown): never => {
     const why = messageOf(error).replaceAll(snapshot.root, '.');
@@ -141,13 +117,13 @@ async function versionOf(
   };
   let version: Version;
   try {
-    version = readVersion(snapshot, entry);
+    version = readVersion(snapshot, project);
   } catch (error) {
     return refuse(error);
   }
   const { url } = loadable(version, compile);
   const home = same?.loaded.home ?? join(snapshot.root, version.home);
-  const loaded = { url, home, isOwn: version.isOwn };
+  const loaded = { url, home, rigour, containsEngine };
   const exported =
     same?.exported ?? (await keepingEnvironment(() => exportsOf(loaded)).catch(refuse));
   const bindings = bindingsIn(exported);

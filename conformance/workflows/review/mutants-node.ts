@@ -17,7 +17,7 @@ import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
-import type { OwnCatalogue, ReviewRequest, ReviewWatcher } from './request.ts';
+import type { ReviewedProject, ReviewRequest, ReviewWatcher } from './request.ts';
 import { isCode, loadable } from './versions-node.ts';
 
 /** The result for one mutant. */
@@ -55,12 +55,12 @@ const NO_MUTANTS: ReviewMutants = { mutants: [], moreMutants: 0, notes: [] };
 
 /** Generates mutants in the changed lines, and tries them. */
 export async function reviewMutants(
-  request: ReviewRequest & Pick<OwnCatalogue, 'known'>,
+  request: ReviewRequest,
   watcher: ReviewWatcher,
   plan: Plan,
   models: readonly ModelReview[],
 ): Promise<ReviewMutants> {
-  const { mutantSeconds, workers, known } = request;
+  const { mutantSeconds, workers } = request;
   const { after: version, isChanged, changed } = plan;
   if (mutantSeconds === 0 || request.quick) return NO_MUTANTS;
   // If the code already differs from the specification, every mutant would seem caught.
@@ -74,11 +74,9 @@ export async function reviewMutants(
     };
   const stages = stagesOf(plan, models);
   if (stages.length === 0) return NO_MUTANTS;
-  const { home, entry } = version;
+  const { home, entry, isPure, known } = version;
   const root = join(loadable(version).folder, home);
   const inRepository = (file: string): string => posix.join(home, file);
-  // Only Lockstep's own protocols are known to be pure.
-  const isPure = version.isOwn;
   const isMutated = (file: string): boolean =>
     isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
   if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
@@ -89,7 +87,7 @@ export async function reviewMutants(
       entry: posix.relative(home, entry),
       isMutated,
       isPure,
-      stripTypes: version.isOwn ? plan.compile : undefined,
+      stripTypes: version.containsEngine ? plan.compile : undefined,
       exportsBindings: true,
     });
     const all = generated.mutants.filter(({ file, line, lastLine }) =>
@@ -184,7 +182,7 @@ function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
 function judgedMutant(
   { id, title, file, line }: GeneratedMutant,
   report: MutantReport | undefined,
-  reasons: OwnCatalogue['known'],
+  reasons: ReviewedProject['known'],
 ): JudgedMutant {
   const alive = {
     id,

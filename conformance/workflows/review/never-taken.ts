@@ -1,5 +1,7 @@
 /** Finds the actions whose code a review has not compared, because no model takes them. */
+
 import { titleOf } from '../../runner/index.ts';
+import { projectOf } from '../../runner/index-node.ts';
 import type { Untaken } from '../conform/model-report.ts';
 import { originOf, untakenIn } from '../conform/untaken.ts';
 import { allModelsOf } from './checks-node.ts';
@@ -16,7 +18,7 @@ export function neverTakenIn(
   isSelection: boolean,
 ): readonly Untaken[] {
   const cwd = jobs[0]?.cwdInSnapshot ?? '.';
-  const catalogue = { bindings: after.bindings, root: after.loaded.home };
+  const project = projectOf(after.bindings, after.loaded.home);
   const counted = after.bindings.flatMap((binding) => {
     const own = models.filter((model) => model.binding === titleOf(binding));
     if (!own.every(({ hasPassed }) => hasPassed)) return [];
@@ -24,7 +26,7 @@ export function neverTakenIn(
     return allModelsOf([binding]).flatMap((selected) => {
       const result = own.find(({ name }) => name === selected.name)?.counts;
       if (result === undefined) return [];
-      return { binding: titleOf(binding), result, origin: originOf(catalogue, selected, cwd) };
+      return { binding: titleOf(binding), result, origin: originOf(project, selected, cwd) };
     });
   });
   return untakenIn(counted, isSelection);

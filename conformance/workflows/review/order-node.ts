@@ -62,12 +62,14 @@ function looksAtTouched(bindings: readonly Affected[], wantsPath: boolean): read
 
 /**
  * A short search follows the generated states, because they may never resemble the initial state,
- * and get no `strangers`. Lockstep's own protocols have too many bindings for that.
+ * and get no `strangers`. Light rigour leaves that search out.
  */
 function looksAtAll(jobs: readonly PlannedJob[]): readonly PlannedJob[] {
   const generated = jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
   const search = inOrder(jobs.filter(({ method }) => method === 'search')).slice(0, 1);
-  const both = generated.some(({ after }) => after.isOwn) ? generated : [...generated, ...search];
+  const both = generated.some(({ after }) => after.rigour === 'light')
+    ? generated
+    : [...generated, ...search];
   const chosen = both.length > 0 ? both : inOrder(jobs).slice(0, 1);
   return chosen.map((job) => ({
     ...job,

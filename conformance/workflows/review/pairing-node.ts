@@ -24,7 +24,7 @@ export function pairingOf(
     (file) =>
       isChild(binding) && SOURCE.test(file) && !posix.relative(after.home, file).startsWith('..'),
   );
-  const named = after.isOwn ? [] : [...defined].flatMap((action) => locate(action)?.file ?? []);
+  const named = after.isPure ? [] : [...defined].flatMap((action) => locate(action)?.file ?? []);
   const unread = [...new Set([...named, ...edited])].filter(
     (file) => ![old, now].flatMap(bound).some((one) => one.file === file),
   );

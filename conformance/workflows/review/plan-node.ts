@@ -5,7 +5,6 @@ import { titleOf } from '../../runner/index.ts';
 import { once } from '../../support/index.ts';
 import { changedFunctions, compareCalls, keyOf } from './changed-functions-node.ts';
 import type { CheckChange } from './checks-node.ts';
-import type { Compile } from './compiled-node.ts';
 import type { Declaration, Name } from './declarations-node.ts';
 import { evidenceOf, NO_EVIDENCE } from './evidence-node.ts';
 import { type ModelJob, type ModelReview, nameOf } from './job.ts';
@@ -25,7 +24,7 @@ import type { Repository } from './repository-node.ts';
 import { type BindingScope, Scope, type ScopeOptions } from './scope-node.ts';
 import { Edits } from './unreached-node.ts';
 import { type Usage, type Used, usageOf } from './usage-node.ts';
-import type { Both, Ready } from './versions-node.ts';
+import type { Both, Compile, Ready } from './versions-node.ts';
 
 export interface Plan {
   /** The titles of changed bindings that have none of the selected models. */
@@ -52,7 +51,7 @@ export interface Plan {
   /** The changed files that certainly no binding runs. */
   readonly besides: readonly string[];
   readonly isChanged: Changed;
-  /** Compiles Lockstep's own modules, mostly from a cache. */
+  /** Compiles the modules of a project that contains the engine. */
   readonly compile: Compile;
   /** The declarations and members of classes that are new or have changed. */
   readonly changed: readonly Declaration[];
@@ -68,7 +67,7 @@ export function earlyJobs(
   options: ScopeOptions,
   loaded: Both<Loaded>,
 ): readonly ModelJob[] {
-  if (loaded.after.isOwn || options.quick) return [];
+  if (loaded.after.isPure || options.quick) return [];
   const versions = withChecks(loaded, () => true);
   const scope = new Scope(repository, versions, NO_EVIDENCE, options);
   const jobs = versions.after.bindings.flatMap((binding) => scope.modelsFor(binding, true).jobs);
@@ -89,7 +88,7 @@ export function planReview(
   const ts = loadCompiler();
 
   const isOnlyCode =
-    loaded.after.isOwn &&
+    loaded.after.isPure &&
     range.head === undefined &&
     changedFiles.every((file) => /\.(ts|md)$/.test(file));
   const { versions, usage } = usageOf(ts, loaded, isOnlyCode ? changedFiles : undefined);
@@ -154,7 +153,7 @@ function planBinding(
 ): BindingPlan {
   const { binding, old, now, isCodeChanged } = usage;
   const { jobs, ...others } = scope.modelsFor(binding, isCodeChanged);
-  const functions = jobs.some(isOnlyOwnCode)
+  const functions = jobs.some(isOnlyPureCode)
     ? changedFunctions(now.version, old, now, defined)
     : undefined;
   const calls = functions?.map(keyOf);
@@ -174,16 +173,16 @@ function planBinding(
     functions,
     jobs: jobs.map((job) => ({
       ...job,
-      ...(isOnlyOwnCode(job) && { calls, isConfined }),
+      ...(isOnlyPureCode(job) && { calls, isConfined }),
       touched: job.hasGeneratedStates && touched.length > 0 ? touched : undefined,
     })),
     ...others,
   };
 }
 
-/** Whether a job has the same specification and packages in both versions of our own code. */
-function isOnlyOwnCode({ isShipped, doubt }: ModelJob): boolean {
-  return isShipped && doubt === undefined;
+/** Whether a job has the same specification and packages in both versions of pure code. */
+function isOnlyPureCode({ rigour, doubt }: ModelJob): boolean {
+  return rigour === 'light' && doubt === undefined;
 }
 
 function changedIn(before: Used['code'], after: Used['code']): readonly Declaration[] {

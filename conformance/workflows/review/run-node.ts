@@ -12,7 +12,6 @@ import { type AcceptedNames, titleOf } from '../../runner/index.ts';
 import { BINDING_FILES, type Place } from '../../runner/index-node.ts';
 import { pathIn } from '../../support/index-node.ts';
 import type { Untaken } from '../conform/model-report.ts';
-import { OWN_ENTRY } from './affected-node.ts';
 import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
 import { editedData } from './edited-data-node.ts';
@@ -23,11 +22,12 @@ import { neverTakenIn } from './never-taken.ts';
 import type { Counterpart, Side, UntestedPairs } from './places-node.ts';
 import { earlyJobs, type Plan, planReview } from './plan-node.ts';
 import { Threads } from './pool-node.ts';
+import { BUILT_IN_ENTRY, reviewedProject } from './project-node.ts';
 import { Repository } from './repository-node.ts';
-import type { OwnCatalogue, ReviewRequest, ReviewWatcher } from './request.ts';
+import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import { runRounds } from './rounds-node.ts';
 import type { Unreached } from './unreached-node.ts';
-import { isOwnEntry, type Ready } from './versions-node.ts';
+import type { Ready } from './versions-node.ts';
 
 export interface Review
   extends ReviewMutants,
@@ -117,8 +117,6 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
   );
 }
 
-const NO_CATALOGUE: OwnCatalogue = { explored: [], known: new Map() };
-
 export async function runReview(
   request: ReviewRequest,
   watcher: ReviewWatcher,
@@ -126,16 +124,15 @@ export async function runReview(
   const { cwd, model, workers } = request;
   const repository = new Repository(cwd);
   const entry = entryOf(repository, cwd, request.binding);
-  const isOwn = isOwnEntry(repository.root, entry);
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-review-')));
   const threads = new Threads(workers, watcher.interrupted);
   try {
     // Starting a thread takes about as long as loading the versions.
     threads.warmUp();
     const range = repository.range(request.change);
-    const own = isOwn ? (await import('./own-catalogue.ts')).catalogue : NO_CATALOGUE;
-    const options = { ...request, ...own, range };
-    const loaded = await loadVersions(repository, options, { entry, folder });
+    const project = await reviewedProject(repository.root, entry);
+    const options = { ...request, project, range };
+    const loaded = await loadVersions(repository, options, folder);
     const early = earlyJobs(repository, options, loaded);
     const makePlan = (): Plan => planReview(repository, options, loaded);
     const { plan, compared } = await runRounds(early, makePlan, threads, watcher);
@@ -264,7 +261,7 @@ function placeIn(
 }
 
 export function defaultEntryIn(cwd: string): string | undefined {
-  return [OWN_ENTRY, ...BINDING_FILES].find((name) => existsSync(join(cwd, name)));
+  return [BUILT_IN_ENTRY, ...BINDING_FILES].find((name) => existsSync(join(cwd, name)));
 }
 
 /**

@@ -24,11 +24,13 @@ import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
 import type { Evidence } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
 import type { Range, Repository } from './repository-node.ts';
-import type { OwnCatalogue, ReviewRequest } from './request.ts';
+import type { ReviewedProject, ReviewRequest } from './request.ts';
 import type { Both, Ready } from './versions-node.ts';
 
-export type ScopeOptions = ReviewRequest &
-  Pick<OwnCatalogue, 'explored'> & { readonly range: Range };
+export type ScopeOptions = ReviewRequest & {
+  readonly project: ReviewedProject;
+  readonly range: Range;
+};
 
 export interface PlannedJob extends ModelJob {
   /** An estimate of the model's size. */
@@ -63,7 +65,7 @@ export class Scope {
   private readonly changed: readonly string[];
   private readonly common: Omit<
     ModelJob,
-    'binding' | 'model' | 'method' | 'compares' | 'former' | 'isExplored' | 'isNew' | 'isShipped'
+    'binding' | 'model' | 'method' | 'compares' | 'former' | 'isExplored' | 'isNew' | 'rigour'
   >;
 
   constructor(
@@ -82,9 +84,7 @@ export class Scope {
     const changed = repository.changed(range);
     this.changed = changed;
     this.checks = [...this.lostFiles(repository), ...changedChecks(before.checks, after.checks)];
-    // Lockstep's own protocols are pure functions, so their declarations show everything that they
-    // use.
-    const isClosed = isContained || after.isOwn;
+    const isClosed = isContained || after.isPure;
     this.isSameCode = isSameCode;
     const specifications = new Set(
       both.flatMap((version) =>
@@ -122,10 +122,10 @@ export class Scope {
       after: after.loaded,
       folder: repository.fromHere(after.home),
       checkedOut: isCheckedOut ? join(working, after.home) : undefined,
-      watched: after.isOwn ? undefined : watched,
+      watched: after.isPure ? undefined : watched,
       mayShareState: !isClosed && !options.quick,
-      // Lockstep's own protocols are not watched, so every package counts.
-      doubt: after.isOwn ? dependencies.map(ranWithInstalled)[0] : undefined,
+      // Pure code is not watched, so every package counts.
+      doubt: after.isPure ? dependencies.map(ranWithInstalled)[0] : undefined,
       cwd,
       cwdInSnapshot: join(after.snapshot.root, repository.fromRoot('.')),
       maxStates,
@@ -136,8 +136,7 @@ export class Scope {
   modelsFor(binding: AnyBinding, isDeclarationChanged: boolean): BindingScope {
     const { after, common, options } = this;
     const title = titleOf(binding);
-    const catalogue = { bindings: [binding], root: after.loaded.home };
-    const mayDiffer = after.isOwn
+    const mayDiffer = after.isPure
       ? isDeclarationChanged || common.doubt !== undefined
       : !this.isSameCode;
     // A child process has no old version to run. Without an edit, it only has to match the
@@ -160,13 +159,13 @@ export class Scope {
       ({ compares, former }) => compares.spec || compares.checks || former.length > 0,
     );
     const affected = mayDiffer ? all : withOtherSpec;
-    // Each of Lockstep's specifications is compared only once, preferably by a binding that matches
-    // it step for step.
+    // With light rigour, a specification is compared only once, preferably by a binding that
+    // matches it step for step.
     const isCovered =
-      after.isOwn &&
+      after.rigour === 'light' &&
       binding.relation === 'refines' &&
       after.bindings.some((one) => one.spec === binding.spec && one.relation !== 'refines');
-    const isExplored = after.isOwn && options.explored.includes(title);
+    const isExplored = after.explored.includes(title);
     const isNew = !this.before.bindings.some((one) => titleOf(one) === title);
     const jobsFor = (some: typeof all): readonly PlannedJob[] =>
       some.filter(isChosen).map((one) => ({
@@ -175,11 +174,11 @@ export class Scope {
         model: one.model.name,
         method: methodOf(one),
         former: one.former,
-        expectedStates: expectedStates(catalogue, one),
+        expectedStates: expectedStates({ root: after.loaded.home }, one),
         hasGeneratedStates: generatedIn(one) > 0,
         isExplored: isExplored && one.model.spec === undefined,
         compares: { ...one.compares, spec: one.compares.spec && !isCovered },
-        isShipped: after.isOwn && !isNew && !withOtherSpec.includes(one),
+        rigour: isNew || withOtherSpec.includes(one) ? 'full' : after.rigour,
         isNew,
         ...(isNew && this.withoutOldVersion(one.name)),
       }));

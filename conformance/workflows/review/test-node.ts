@@ -182,8 +182,10 @@ class ModelTest {
       };
     };
 
-    const { isShipped } = this.job;
-    const budget: Budget = isReviewed ? { skips: isShipped ? ['properties'] : [] } : ONLY_STEPS;
+    const { rigour } = this.job;
+    const budget: Budget = isReviewed
+      ? { skips: rigour === 'light' ? ['properties'] : [] }
+      : ONLY_STEPS;
     // The old version may have no generator.
     const canGenerate = isReviewed || binding.open((typed) => typed.wide?.states !== undefined);
     const result = await this.check(
@@ -201,9 +203,13 @@ class ModelTest {
    * differed.
    */
   async runAlone(version: Bound): Promise<Partial<ModelReview>> {
-    const { touched, isConfined, isShipped, calls } = this.job;
+    const { touched, isConfined, rigour, calls } = this.job;
     const only = isConfined && callsAgree(calls) ? touched : undefined;
-    const budget: Budget = { skips: isShipped ? ['properties'] : [], inFull: touched, only };
+    const budget: Budget = {
+      skips: rigour === 'light' ? ['properties'] : [],
+      inFull: touched,
+      only,
+    };
     const result = await this.check(version, {}, budget, { onDifference: this.onDifference });
 
     const found = findingsOf(this.job, version, result);

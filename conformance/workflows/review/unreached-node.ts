@@ -13,7 +13,6 @@ import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
 import { titleOf } from '../../runner/index.ts';
 import { oneLine, truncate } from '../../support/index.ts';
-import { OWN_ENTRY } from './affected-node.ts';
 import {
   type Branch,
   branchesIn,
@@ -21,12 +20,13 @@ import {
   partOfLine,
   withProbes,
 } from './branches-node.ts';
-import type { Compile } from './compiled-node.ts';
 import { Constants } from './constants-node.ts';
 import type { ModelReview } from './job.ts';
+import { BUILT_IN_ENTRY } from './project-node.ts';
 import { probeText } from './reached.ts';
 import type { Range, Repository } from './repository-node.ts';
 import type { Usage } from './usage-node.ts';
+import type { Compile } from './versions-node.ts';
 import { type Both, compiledFile, isCode, type Ready } from './versions-node.ts';
 
 /** A changed branch that no model has run. */
@@ -119,7 +119,8 @@ export class Edits {
         if (probed.length === 0) continue;
 
         const source = withProbes(this.ts, text, probed);
-        if (version.isOwn) writeFileSync(compiledFile(version, file), compile(file, source));
+        if (version.containsEngine)
+          writeFileSync(compiledFile(version, file), compile(file, source));
         else this.replace(join(version.snapshot.root, file), source);
       }
     }
@@ -231,7 +232,7 @@ function boundFiles(
 
   const isBound = (file: string): boolean =>
     [before, after].some(({ texts }) => texts.has(file)) ||
-    (after.isOwn && after.entry === OWN_ENTRY && file.startsWith('src/'));
+    (after.containsEngine && after.entry === BUILT_IN_ENTRY && file.startsWith('src/'));
   return changed.filter(
     (file) =>
       SCRIPT.test(file) &&

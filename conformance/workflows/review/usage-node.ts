@@ -30,7 +30,7 @@ export interface Usage<U = Used> {
 }
 
 /**
- * @param changedCode the changed files, if only Lockstep's own code has changed. The declarations
+ * @param changedCode the changed files, if only pure code has changed. The declarations
  *   then show which bindings are affected, and the models of the others are not read.
  */
 export function usageOf(

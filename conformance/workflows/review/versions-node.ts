@@ -7,12 +7,13 @@ import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { raftBinding } from '../../clusters/index.ts';
+import { loadCompiler, transpile } from '../../mutation/index-node.ts';
 import type { AnyBinding } from '../../runner/index.ts';
 import { importBindings, Resolver } from '../../runner/index-node.ts';
-import { decodeText } from '../../support/index.ts';
+import { decodeText, getOrCompute } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
-import type { Compile } from './compiled-node.ts';
+import type { ReviewedProject } from './request.ts';
 import {
   ENGINE_PACKAGE,
   isInPackage,
@@ -25,16 +26,8 @@ import {
  * The modules that the bindings of one version import by a literal name. The code may load more
  * files when it runs.
  */
-export interface Version {
+export interface Version extends ReviewedProject {
   readonly snapshot: Snapshot;
-  /**
-   * The module that exports the bindings, relative to the root. Paths in the bindings are relative
-   * to `home`.
-   */
-  readonly entry: string;
-  readonly home: string;
-  /** Whether these are the bindings of Lockstep's own protocols. */
-  readonly isOwn: boolean;
   /** The text of each module, by its path from the root. */
   readonly texts: ReadonlyMap<string, string>;
   /**
@@ -51,7 +44,7 @@ export interface Ready extends Version {
    * The URL of the module that exports the bindings, and the folder that their paths are relative
    * to.
    */
-  readonly loaded: { readonly url: string; readonly home: string; readonly isOwn: boolean };
+  readonly loaded: Pick<Version, 'home' | 'rigour' | 'containsEngine'> & { readonly url: string };
   readonly exported: Readonly<Record<string, unknown>>;
   readonly bindings: readonly AnyBinding[];
   readonly checks: Checks;
@@ -61,39 +54,22 @@ export interface Both<V> {
   readonly before: V;
   readonly after: V;
   /**
-   * True if only the code of Lockstep's own protocols has changed. Their models are declared
-   * outside src, so the old version then uses the specifications and the models of the new one.
+   * True if a project that contains the engine has changed only in src. Its models are declared
+   * elsewhere, so the old version then uses the specifications and the models of the new one.
    */
   readonly hasSameModels: boolean;
 }
 
-/** Whether a module exports the bindings of Lockstep's own protocols. */
-export function isOwnEntry(root: string, entry: string): boolean {
-  if (!/^conformance\/bindings\/.*\.ts$/.test(entry) || !isFile(root, 'package.json')) return false;
-  return JSON.parse(decodeText(readFileSync(join(root, 'package.json')))).name === ENGINE_PACKAGE;
-}
-
-/**
- * Whether Lockstep's own bindings may need a file, apart from the configurations of their models.
- * They read no files as they run.
- */
-export function isOwnInput(path: string): boolean {
-  return /^([^/]+\.json$|(src|conformance)\/tsconfig|src\/(?!node\/)|conformance\/(bindings|system)\/|spec\/.*(?<!\.cfg|\.md)$)/.test(
-    path,
-  );
-}
-
 /** Reads the modules of a version. The entry must exist. */
-export function readVersion(snapshot: Snapshot, entry: string): Version {
+export function readVersion(snapshot: Snapshot, project: ReviewedProject): Version {
+  const { entry, home, containsEngine } = project;
   const { root } = snapshot;
   const read = (path: string): string => decodeText(readFileSync(join(root, path)));
-  const isOwn = isOwnEntry(root, entry);
-  const home = isOwn ? '' : posix.dirname(entry);
   const { locate: resolve } = new Resolver(join(root, home));
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     // The snapshot need not contain the engine.
     const beside = posix.join(posix.dirname(from), name);
-    if (isOwn && name.startsWith('.') && isOfEngine(beside)) return [[name, beside]];
+    if (containsEngine && name.startsWith('.') && isOfEngine(beside)) return [[name, beside]];
     const found =
       name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);
@@ -109,17 +85,18 @@ export function readVersion(snapshot: Snapshot, entry: string): Version {
     const imported = new Map(importedBy(text).flatMap((name) => locate(name, path)));
     texts.set(path, text);
     imports.set(path, imported);
-    for (const file of imported.values()) (isOwn && isOfEngine(file) ? engine : paths).add(file);
+    for (const file of imported.values())
+      (containsEngine && isOfEngine(file) ? engine : paths).add(file);
   }
-  return { snapshot, entry, home, isOwn, texts, imports, engine };
+  return { ...project, snapshot, texts, imports, engine };
 }
 
 /**
  * Whether a module is part of the engine. Lockstep's own bindings import it by path, while other
  * projects import the package.
  */
-export function isOfEngine(path: string): boolean {
-  return /^conformance\/(?!bindings\/|system\/)/.test(path);
+function isOfEngine(path: string): boolean {
+  return /^conformance\/(?!bindings\/)/.test(path);
 }
 
 /** Returns the specifiers that a module imports at run time, so `import type` is skipped. */
@@ -128,6 +105,15 @@ export function importedBy(text: string): readonly string[] {
     /^\s*(?:import|export)\s(?!type\b)(?:[^;'"]*?\sfrom\s*)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*['"]([^'"]+)['"]\s*\)/gm,
   );
   return [...named].map(([, one, other]) => one ?? other ?? '');
+}
+
+export type Compile = (path: string, text: string) => string;
+
+/** Compiles a text only once, because the two versions share most of their modules. */
+export function compileOnce(): Compile {
+  const compiled = new Map<string, string>();
+  return (path, text) =>
+    getOrCompute(compiled, `${path}\n${text}`, () => transpile(loadCompiler(), path, text));
 }
 
 const TYPED = /\.([cm]?)ts$/;
@@ -149,8 +135,9 @@ export function loadable(
   version: Version,
   compile?: Compile,
 ): { readonly folder: string; readonly url: string } {
-  const { snapshot, texts, engine, entry, isOwn } = version;
-  if (!isOwn) return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
+  const { snapshot, texts, engine, entry, containsEngine } = version;
+  if (!containsEngine)
+    return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
   const folder = join(snapshot.root, compile === undefined ? '.review-sources' : COMPILED);
   const fileOf = (path: string): string =>
     compile === undefined ? join(folder, path) : compiledFile(version, path);
@@ -164,14 +151,14 @@ export function loadable(
 }
 
 /** Lockstep's own modules are compiled already, so Node can load them as they are. */
-export function exportsOf({ url, isOwn }: Ready['loaded']): Promise<Ready['exported']> {
-  return isOwn ? import(url) : importBindings('', fileURLToPath(url), raftBinding);
+export function exportsOf({ url, containsEngine }: Ready['loaded']): Promise<Ready['exported']> {
+  return containsEngine ? import(url) : importBindings('', fileURLToPath(url), raftBinding);
 }
 
 /**
  * Whether a file may contain code. In Lockstep's repository the bindings have a folder of their
  * own.
  */
-export function isCode({ isOwn }: Version, file: string): boolean {
-  return !isOwn || !file.startsWith('conformance/');
+export function isCode({ containsEngine }: Version, file: string): boolean {
+  return !containsEngine || !file.startsWith('conformance/');
 }

@@ -23,7 +23,7 @@ import {
 } from '../conform/model-report.ts';
 import { untakenIn } from '../conform/untaken.ts';
 import { conformVerdict } from '../conform/verdict.ts';
-import { catalogueOf } from './replay.ts';
+import { projectOfTest } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
 export type { Guard } from '../../runner/index.ts';
@@ -102,8 +102,8 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     throw new Error(
       `coverage must be 'actions' or 'guards', not '${coverage}'. If some actions are never taken, remove the option, and add the line that the check then prints to the binding, such as: accept: { untaken: ['Cancel'] },`,
     );
-  const { bindings, ...rest } = catalogueOf(binding, options.root);
-  const catalogue = {
+  const { bindings, ...rest } = projectOfTest(binding, options.root);
+  const project = {
     ...rest,
     bindings: bindings.map((one) =>
       options.schedule === undefined ? one : withSchedule(one, options.schedule),
@@ -115,7 +115,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   const models: ModelReport[] = [];
   const warnings = new Set<string>();
   try {
-    for (const selected of selectWithWide(catalogue, options.model, task.mode)) {
+    for (const selected of selectWithWide(project, options.model, task.mode)) {
       const asked = {
         argument: binding.protocol,
         cwd: process.cwd(),
@@ -123,7 +123,7 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
         coverage: coverage === 'guards',
         task: selected.wide === undefined ? task : wideTask,
       };
-      const { reports } = await compare(catalogue, selected, asked, {
+      const { reports } = await compare(project, selected, asked, {
         warn: (text) => warnings.add(text),
         progress: () => {},
       });

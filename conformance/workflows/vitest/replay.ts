@@ -27,10 +27,10 @@ import {
   verdictLine,
   verdictText,
 } from '../../runner/index.ts';
-import { type Catalogue, Session } from '../../runner/index-node.ts';
+import { type Project, projectOf, Session } from '../../runner/index-node.ts';
 import { getOrCompute, joinBlocks, once } from '../../support/index.ts';
 import { traceReport } from '../conform/explain-trace.ts';
-import { catalogueFor } from '../conform/load.ts';
+import { projectFor } from '../conform/load.ts';
 import {
   briefOf,
   byModel,
@@ -287,13 +287,13 @@ async function replayerFor<S, A extends Tagged, V extends string>(
   options: ReplayOptions,
 ): Promise<Replayer> {
   const cwd = process.cwd();
-  const catalogue =
+  const project =
     typeof subject === 'string'
-      ? await catalogueFor(subject, cwd)
-      : catalogueOf(subject, options.root);
+      ? await projectFor(subject, cwd)
+      : projectOfTest(subject, options.root);
   const config = options.config === undefined ? undefined : pathOf(options.config);
   const session = await Session.open(
-    { catalogue, cwd, model: options.model, config, coverage: false },
+    { project, cwd, model: options.model, config, coverage: false },
     (text) => process.emitWarning(text),
   );
   const accepted = checkedAcceptances(options.accept, 'option', 'The option `accept`');
@@ -302,10 +302,10 @@ async function replayerFor<S, A extends Tagged, V extends string>(
     files: [],
     leftOut: [],
     config,
-    named: namedInReplay(cwd, catalogue, { model: options.model }),
+    named: namedInReplay(cwd, project, { model: options.model }),
     acceptance: { syntax: 'binding', where: "the options of the test's replay", accepted },
   };
-  const run = { cwd, colors: false, catalogue, argument: '', task };
+  const run = { cwd, colors: false, project, argument: '', task };
   const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
     const reports: ModelReport[] = [];
     for (const trace of traces)
@@ -323,18 +323,15 @@ async function replayerFor<S, A extends Tagged, V extends string>(
   return { replay, task };
 }
 
-export function catalogueOf<S, A extends Tagged, V extends string>(
+export function projectOfTest<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
   root: string | undefined,
-): Catalogue {
+): Project {
   const given = 'open' in binding ? binding : anyBinding(binding);
   given.open(requireParts);
   // An unwrapped binding has no record of its file, and the stack trace above is the test's.
-  return {
-    bindings: [given],
-    isFromTest: true,
-    root: root ?? rootOf(given === binding ? given : { ...given, madeAt: undefined }),
-  };
+  const folder = root ?? rootOf(given === binding ? given : { ...given, madeAt: undefined });
+  return { ...projectOf([given], folder), isFromTest: true };
 }
 
 function pathOf(path: string | URL): string {

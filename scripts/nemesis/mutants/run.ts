@@ -1,12 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { catalogues } from '../../../conformance/bindings/mutants.ts';
-import type { Catalogue, Mutant } from '../../../conformance/mutation/catalogue.ts';
+import { faultLists } from '../../../conformance/bindings/mutants.ts';
 import {
   readSources,
   type Sources,
   writeCopy,
 } from '../../../conformance/mutation/code/sources-node.ts';
+import type { FaultList, Mutant } from '../../../conformance/mutation/fault-list.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../../conformance/support/pool/pool.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { checksumOf } from './judge.ts';
@@ -68,14 +68,14 @@ async function tried(
   }
 }
 
-/** Tests the mutants in a protocol's catalogue. @throws StaleMutant, MutationSetupError */
+/** Tests the mutants in a protocol's fault list. @throws StaleMutant, MutationSetupError */
 export async function runMutants(options: MutantOptions): Promise<readonly MutantReport[]> {
   const { protocol, ids, seeds, onReport } = options;
-  const catalogue = catalogues.find((c) => c.protocol === protocol);
-  if (catalogue === undefined) throw new Error(`there are no mutants of ${protocol}`);
-  const entry: Catalogue = { ...catalogue, entry: 'scripts/nemesis/mutants/trial.ts' };
+  const faultList = faultLists.find((c) => c.protocol === protocol);
+  if (faultList === undefined) throw new Error(`there are no mutants of ${protocol}`);
+  const entry: FaultList = { ...faultList, entry: 'scripts/nemesis/mutants/trial.ts' };
   const sources = await readSources(ROOT, entry);
-  const waiting = catalogue.mutants.filter(({ id }) => ids.length === 0 || ids.includes(id));
+  const waiting = faultList.mutants.filter(({ id }) => ids.length === 0 || ids.includes(id));
   if (waiting.length === 0) return [];
   const settings: Setting[] = Array.from({ length: seeds }, (_, n) => ({ seed: n + 1 }));
   if (protocol === 'raft')

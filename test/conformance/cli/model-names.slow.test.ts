@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { packageRoot } from '../../../conformance/runner/index-node.ts';
 import { unlistedModels } from '../../../conformance/runner/project/unlisted.ts';
-import { catalogueFor, findModels } from '../../../conformance/workflows/index.ts';
+import { findModels, projectFor } from '../../../conformance/workflows/index.ts';
 import { suggested, tankProject } from './tank.ts';
 
 const project = tankProject();
@@ -108,7 +108,7 @@ describe('mutants of code', () => {
 test("every bug model in a protocol's folder has a short name of its own", async () => {
   const caller = { cwd: packageRoot(), err() {} };
   for (const protocol of new Set(bindings.map((one) => one.protocol))) {
-    const all = unlistedModels(caller.cwd, await catalogueFor(protocol, caller.cwd));
+    const all = unlistedModels(caller.cwd, await projectFor(protocol, caller.cwd));
     const bugs = all.filter(({ config }) => config.includes('/bugs/'));
     expect(bugs).not.toEqual([]);
     for (const { name, config } of bugs)

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { AxeResults } from 'axe-core';
 import { type Browser, chromium } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
-import { catalogues } from '../../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../../conformance/bindings/mutants.ts';
 import { xraft33 } from '../../../conformance/bindings/raft/reports.ts';
 import {
   descriptionOf,
@@ -72,7 +72,7 @@ afterAll(async () => {
 
 describe('the catalogue', () => {
   it('mutant titles and explanations contain no issue numbers or URLs', () => {
-    const citing = catalogues
+    const citing = faultLists
       .flatMap(({ mutants }) => mutants)
       .filter(({ title, why }) => /#\d|[A-Z]{3,}-\d|https?:/.test(title + why));
     expect(citing.map(({ id }) => id)).toEqual([]);

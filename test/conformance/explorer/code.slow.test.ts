@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
-import { catalogues } from '../../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../../conformance/bindings/mutants.ts';
 import { KeptProgram } from '../../../conformance/checker/index.ts';
 import { loadModel } from '../../../conformance/checker/published.ts';
 import { functionPlace, readerOf, sourceOf } from '../../../conformance/explorer/api/host.ts';
@@ -99,12 +99,12 @@ function walked<S, A extends Tagged>(
 
 describe('the guards of the code', () => {
   it.each(
-    catalogues.flatMap((c) => (OF_STEP.includes(c.protocol) ? [] : [[c.protocol, c] as const])),
+    faultLists.flatMap((c) => (OF_STEP.includes(c.protocol) ? [] : [[c.protocol, c] as const])),
   )(
     "in the explorer's view of the code, a disabled action has a guard marked as false and an enabled action has none (protocol %s)",
-    async (protocol, catalogue) => {
+    async (protocol, faultList) => {
       const variant = new Variant(code, protocol, undefined);
-      const subject = await catalogue.subject(async () => variant.load(catalogue.entry));
+      const subject = await faultList.subject(async () => variant.load(faultList.entry));
       const { asked, wrong } = subject.open(({ mutant }) => walked(mutant, variant));
       expect(wrong).toEqual([]);
       expect(asked).toBeGreaterThan(20);
@@ -113,7 +113,7 @@ describe('the guards of the code', () => {
 
   it("the explorer lists the guards of the mutated code, not the original's, when a mutant is selected", () => {
     const [original, mutant] = ['R1', undefined].map((id) => {
-      const found = catalogues.find((c) => c.protocol === 'raft')?.mutants.find((m) => m.id === id);
+      const found = faultLists.find((c) => c.protocol === 'raft')?.mutants.find((m) => m.id === id);
       return new Variant(code, 'raft', found);
     });
     const guards = (v: Variant | undefined): readonly string[] =>
@@ -128,7 +128,7 @@ describe('the binding of each protocol', () => {
       .filter((b) => b.relation !== 'refines' || OF_STEP.includes(titleOf(b)))
       .map(titleOf);
     const ofServer = ['client/shared-reads', 'storage/records'];
-    expect(catalogues.map((c) => c.protocol)).toEqual(names.filter((x) => !ofServer.includes(x)));
+    expect(faultLists.map((c) => c.protocol)).toEqual(names.filter((x) => !ofServer.includes(x)));
   });
 
   it('the explorer finds the code of an action, even if its function is not exported', () => {

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { catalogues } from '../../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../../conformance/bindings/mutants.ts';
 import type { Host, Texts } from '../../../conformance/explorer/api/host.ts';
 import { codeTexts } from '../../../conformance/explorer/code/texts-node.ts';
 
@@ -11,7 +11,7 @@ let code: Promise<Texts> | undefined;
 
 /** Only these mutants are compiled, because compiling all of them is slow. */
 const MUTANTS: readonly string[] = ['R1', 'R16', 'S11'];
-const some = catalogues.map((c) => ({
+const some = faultLists.map((c) => ({
   ...c,
   mutants: c.mutants.filter((m) => MUTANTS.includes(m.id)),
 }));

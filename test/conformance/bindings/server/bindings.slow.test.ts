@@ -1,4 +1,5 @@
 /** The bindings that `conform` runs use the code as servers do, and with their settings. */
+
 import { expect, test, vi } from 'vitest';
 import { bindings } from '../../../../conformance/bindings/index.ts';
 import { extendedConfig } from '../../../../conformance/bindings/multi-paxos/extended.ts';
@@ -14,18 +15,19 @@ import {
   wideModelsOf,
 } from '../../../../conformance/runner/index-node.ts';
 import { codeOf } from '../../../../conformance/runner/kinds.ts';
+import { builtInProject } from '../../../../conformance/runner/project/project.ts';
 import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
 
 const root = packageRoot();
-const catalogue = { bindings, root };
-const models = wideModelsOf(catalogue);
+const project = builtInProject(bindings);
+const models = wideModelsOf(project);
 
 async function modelOf(start: string) {
   const selected = models.find(({ name }) => name.startsWith(start));
   if (selected?.wide === undefined) throw new Error(`no property-based test ${start}`);
-  return loadWide(root, pathsOf(catalogue, selected, root), selected.wide);
+  return loadWide(root, pathsOf(project, selected, root), selected.wide);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** The Raft that `lockstep init --raft` writes, with classic bugs planted by editing its text. */
+
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
 import {
@@ -7,6 +8,7 @@ import {
   raftBinding,
 } from '../../../../conformance/clusters/raft-kit/index.ts';
 import { limitTexts } from '../../../../conformance/runner/index.ts';
+import { projectOf } from '../../../../conformance/runner/project/project.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
 import type {
   Message,
@@ -120,7 +122,7 @@ export async function reportOf(binding: ReturnType<typeof raftBinding>, seed = 1
   } as const;
   const job = { argument: '', cwd: process.cwd(), colors: false, coverage: false, task };
   const { reports } = await compare(
-    { bindings: [binding], root: job.cwd },
+    projectOf([binding], job.cwd),
     { name: 'raft', binding, model },
     job,
     {

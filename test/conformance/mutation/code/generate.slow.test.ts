@@ -12,7 +12,7 @@ import { loadCompiler } from '../../../../conformance/mutation/code/sources-node
 import {
   aliveReport,
   generateAll,
-  projectOf,
+  mutatedCodeOf,
 } from '../../../../conformance/mutation/code/survey-node.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { Folder } from '../../cli/support.ts';
@@ -148,7 +148,7 @@ describe('changedLines', () => {
 
 describe('lockstep mutate --generated', () => {
   const mutant = async (within: string, before: string, kind: string): Promise<GeneratedMutant> => {
-    const { mutants } = await generateAll(projectOf(root, paxosMutants));
+    const { mutants } = await generateAll(mutatedCodeOf(root, paxosMutants));
     return (
       mutants.find((m) => m.within === within && m.before === before && m.id.includes(kind)) ??
       expect.unreachable(within)
@@ -208,7 +208,7 @@ describe('lockstep mutate --generated', () => {
     };
     const report = reportOf(control ?? first, [{ ...found, verdict: 'killed' }], 1, undefined);
     const selection = {
-      catalogue: paxosMutants,
+      faultList: paxosMutants,
       mutants: [],
       models: () => [],
       decided: [],

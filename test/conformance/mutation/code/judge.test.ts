@@ -6,10 +6,10 @@ import {
   type Assessed,
   mutationVerdict,
 } from '../../../../conformance/cli/print/mutation-verdict.ts';
-import { anySubject, type Properties } from '../../../../conformance/mutation/catalogue.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
 import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
+import { anySubject, type Properties } from '../../../../conformance/mutation/fault-list.ts';
 import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 

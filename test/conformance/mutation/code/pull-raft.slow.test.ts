@@ -1,17 +1,17 @@
 /**
- * Some catalogue entries of pull-based Raft combine two bugs. Each bug must also be caught alone.
+ * Some fault list entries of pull-based Raft combine two bugs. Each bug must also be caught alone.
  */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftMutants } from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { KeptProgram, withoutProperties } from '../../../../conformance/checker/index.ts';
 import { loadModel, type Model } from '../../../../conformance/checker/published.ts';
-import type { Mutant } from '../../../../conformance/mutation/catalogue.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
 import {
   readSources,
   type Sources,
   writeCopy,
 } from '../../../../conformance/mutation/code/sources-node.ts';
+import type { Mutant } from '../../../../conformance/mutation/fault-list.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { loadPullRaft, root } from '../../runner/replay/missing-term.ts';
 

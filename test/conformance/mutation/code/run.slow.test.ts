@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
-import type { Mutant } from '../../../../conformance/mutation/catalogue.ts';
 import {
   type MutationOptions,
   runMutants,
 } from '../../../../conformance/mutation/code/run-node.ts';
 import { readSources } from '../../../../conformance/mutation/code/sources-node.ts';
+import type { Mutant } from '../../../../conformance/mutation/fault-list.ts';
 import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import { Folder } from '../../cli/support.ts';
 

@@ -3,7 +3,7 @@
  * result differs from the original's.
  */
 import { afterEach, expect, it } from 'vitest';
-import { catalogues } from '../../../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../../../conformance/bindings/mutants.ts';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
 import { objectsInState, Shadows } from '../../../../conformance/mutation/code/shadows.ts';
 import {
@@ -12,7 +12,7 @@ import {
   type Sources,
   writeCopy,
 } from '../../../../conformance/mutation/code/sources-node.ts';
-import { generateAll, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
+import { generateAll, mutatedCodeOf } from '../../../../conformance/mutation/code/survey-node.ts';
 import type * as multiPaxos from '../../../../src/multi-paxos/index.ts';
 import { mutantsOf } from './mutants-of.ts';
 
@@ -153,8 +153,8 @@ it("a mutant inside a closure is selected for a conformance check if it changes 
 });
 
 it('after a mutant of a caching function has run, the original function still returns the correct result', async () => {
-  const catalogue = catalogues.find((c) => c.protocol === 'multi-paxos') ?? expect.unreachable();
-  const { sources, compiler, mutants } = await generateAll(projectOf(process.cwd(), catalogue));
+  const faultList = faultLists.find((c) => c.protocol === 'multi-paxos') ?? expect.unreachable();
+  const { sources, compiler, mutants } = await generateAll(mutatedCodeOf(process.cwd(), faultList));
   const { copy, sites, ofMemory } = schemataOf(compiler, sources, mutants);
   const shadows = new Shadows({ sites, ofMemory, alive: [] });
   Reflect.set(globalThis, SWITCH, shadows.switch);

@@ -1,9 +1,9 @@
-/** Reports every catalogued mutant and planted bug that no longer fits the source. */
+/** Reports every seeded fault and planted bug that no longer fits the source. */
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import type { Node, SourceFile } from 'typescript';
 import { expect, it } from 'vitest';
-import { catalogues } from '../../../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../../../conformance/bindings/mutants.ts';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
 import { type Edits, filesOf, mutate } from '../../../../conformance/mutation/edit.ts';
 import { planted } from '../../../../scripts/nemesis/planted/run.ts';
@@ -81,7 +81,7 @@ function problemsOf(mutant: Edits): readonly string[] {
 }
 
 it.each<[string, readonly Edits[]]>([
-  ...catalogues.map((c): [string, readonly Edits[]] => [c.protocol, c.mutants]),
+  ...faultLists.map((c): [string, readonly Edits[]] => [c.protocol, c.mutants]),
   ['nemesis', planted],
 ])(
   'every predefined mutant of protocol %s still applies to the source and gives valid code',

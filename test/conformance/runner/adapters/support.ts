@@ -3,7 +3,7 @@ import { afterAll } from 'vitest';
 import type { Adapter, LiveOptions, World } from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import type { AnyBinding } from '../../../../conformance/runner/index.ts';
-import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
+import { projectOf, selectModels } from '../../../../conformance/runner/project/project.ts';
 import { verdictLine } from '../../../../conformance/runner/report/verdict.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
 import {
@@ -117,8 +117,8 @@ export async function conform(
   binding: () => AnyBinding,
   task: Search = { mode: 'exhaustive', maxStates: undefined },
 ) {
-  const catalogue = { bindings: [binding()], root: path };
-  const [selected] = selectModels(catalogue, undefined, false);
+  const bound = projectOf([binding()], path);
+  const [selected] = selectModels(bound, undefined, false);
   if (selected === undefined) throw new Error('no model');
   const job = {
     argument: '',
@@ -129,7 +129,7 @@ export async function conform(
     task,
   };
   const warnings: string[] = [];
-  const { reports: models, paths } = await compare(catalogue, selected, job, {
+  const { reports: models, paths } = await compare(bound, selected, job, {
     warn: (text) => void warnings.push(text),
     progress() {},
   });

@@ -15,8 +15,8 @@ import { raftCore } from '../../../../conformance/bindings/raft/core.ts';
 import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
 import { withProgram } from '../../../../conformance/checker/index.ts';
-import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
+import type { FaultList } from '../../../../conformance/mutation/fault-list.ts';
 import { anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { helperDifference } from '../../../../conformance/runner/declared/helpers.ts';
 import { DeclaredSides } from '../../../../conformance/runner/declared/sides.ts';
@@ -45,7 +45,7 @@ const multiPaxos: Bind = async (url) => {
 /**
  * A protocol, a bug, a model that exposes the bug, and the expected helper and call in the report.
  */
-type Bug = readonly [string, Catalogue, Bind, Edit, model: string, helper: string, call: string];
+type Bug = readonly [string, FaultList, Bind, Edit, model: string, helper: string, call: string];
 
 const bugs: readonly Bug[] = [
   [
@@ -104,8 +104,8 @@ const bugs: readonly Bug[] = [
 describe('a bug in a helper', () => {
   test.each(bugs)(
     'when a helper function disagrees with its TLA+ definition, the divergence report names it (code: %s)',
-    async (_, catalogue, bind, edit, model, name, call) => {
-      const { divergence } = await new Variants(catalogue, bind).with(edit, model);
+    async (_, faultList, bind, edit, model, name, call) => {
+      const { divergence } = await new Variants(faultList, bind).with(edit, model);
       expect(divergence?.message).toBeDefined();
       expect(divergence?.helper).toMatchObject({ name, call: expect.stringContaining(call) });
     },

@@ -13,7 +13,7 @@ import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/
 import { raftCore } from '../../../../conformance/bindings/raft/core.ts';
 import { raftMutants } from '../../../../conformance/bindings/raft/mutants.ts';
 import { raftStepBinding } from '../../../../conformance/bindings/raft/step.ts';
-import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
+import type { FaultList } from '../../../../conformance/mutation/fault-list.ts';
 import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { type Bind, Variants } from './variant.ts';
 
@@ -23,7 +23,7 @@ import { type Bind, Variants } from './variant.ts';
 type Bug = readonly [name: string, within: string, gone: string, owed: string, model: string];
 
 interface Running {
-  readonly catalogue: Catalogue;
+  readonly faultList: FaultList;
   readonly bind: Bind;
   /** Edits a model's configuration. */
   readonly changed?: (config: string) => string;
@@ -46,7 +46,7 @@ function twoServers(config: string): string {
 
 const running: Readonly<Record<string, Running>> = {
   Raft: {
-    catalogue: raftMutants,
+    faultList: raftMutants,
     bind: async (url) => {
       const own: typeof import('../../../../src/raft/index.ts') = await import(url);
       return anyBinding(raftStepBinding(raftCore, own));
@@ -77,7 +77,7 @@ const running: Readonly<Record<string, Running>> = {
     ],
   },
   'pull-based Raft': {
-    catalogue: pullRaftMutants,
+    faultList: pullRaftMutants,
     bind: async (url) => {
       const own: typeof import('../../../../src/pull-raft/index.ts') = await import(url);
       return anyBinding(pullRaftStepBinding(pullRaftCore, own));
@@ -107,7 +107,7 @@ const running: Readonly<Record<string, Running>> = {
     ],
   },
   MultiPaxos: {
-    catalogue: multiPaxosMutants,
+    faultList: multiPaxosMutants,
     bind: async (url) => {
       const own: typeof import('../../../../src/multi-paxos/index.ts') = await import(url);
       return anyBinding(multiPaxosStepBinding(multiPaxosCore, own));
@@ -134,8 +134,8 @@ const running: Readonly<Record<string, Running>> = {
 
 describe.each(Object.entries(running))(
   'a running server of %s',
-  (_, { catalogue, bind, changed, bugs }) => {
-    const variants = new Variants(catalogue, bind, changed);
+  (_, { faultList, bind, changed, bugs }) => {
+    const variants = new Variants(faultList, bind, changed);
     // Only modified models run here, because CI checks the originals.
     const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
     test.each(models)(
@@ -151,7 +151,7 @@ describe.each(Object.entries(running))(
     test.each(bugs)(
       'if a planted bug makes a server skip a mandatory step, the conformance check names that step (the server never %s)',
       async (_name, within, find, owed, model) => {
-        const file = catalogue.entry.replace('index', 'step');
+        const file = faultList.entry.replace('index', 'step');
         const { divergence } = await variants.with(
           { file, in: within, find, replace: '(run) => run' },
           model,
@@ -161,7 +161,7 @@ describe.each(Object.entries(running))(
     );
 
     test('the comparison catches a server that is altered to accept messages with a wrong sender or recipient', async () => {
-      const file = catalogue.entry.replace('index', 'step');
+      const file = faultList.entry.replace('index', 'step');
       const [, , , , model = ''] = bugs[0] ?? [];
       const { divergence } = await variants.with(
         { file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' },

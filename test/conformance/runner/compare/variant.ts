@@ -2,13 +2,13 @@
 
 import { KeptProgram, withoutProperties } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
-import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import {
   readSources,
   type Sources,
   writeCopy,
 } from '../../../../conformance/mutation/code/sources-node.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
+import type { FaultList } from '../../../../conformance/mutation/fault-list.ts';
 import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import type { LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
@@ -19,7 +19,7 @@ import { lockstep } from './at-once.ts';
 export type Bind = (url: string) => Promise<AnyBinding>;
 
 export class Variants {
-  private readonly catalogue: Catalogue;
+  private readonly faultList: FaultList;
   private readonly bind: Bind;
   private readonly changed: (config: string) => string;
   private readonly programs: Map<string, KeptProgram> = new Map();
@@ -27,23 +27,23 @@ export class Variants {
 
   /** `changed` edits each model's configuration. */
   constructor(
-    catalogue: Catalogue,
+    faultList: FaultList,
     bind: Bind,
     changed: (config: string) => string = (config) => config,
   ) {
-    this.catalogue = catalogue;
+    this.faultList = faultList;
     this.bind = bind;
     this.changed = changed;
   }
 
   /** Checks the unmodified code. */
   async intact(model: string): Promise<LockstepResult> {
-    return this.check(new URL(`../../../../${this.catalogue.entry}`, import.meta.url).href, model);
+    return this.check(new URL(`../../../../${this.faultList.entry}`, import.meta.url).href, model);
   }
 
   /** Checks the code with a change. */
   async with(edit: Edit, model: string): Promise<LockstepResult> {
-    this.sources ??= await readSources(root, this.catalogue);
+    this.sources ??= await readSources(root, this.faultList);
     const copy = writeCopy(this.sources, { id: 'variant', title: '', ...edit });
     try {
       return await this.check(copy.url, model);
@@ -54,7 +54,7 @@ export class Variants {
 
   /** Compiles a model such as `MCRaft_small` once, for all variants. */
   program(model: string): KeptProgram {
-    const { spec: path } = this.catalogue;
+    const { spec: path } = this.faultList;
     const options = {
       config: `${path.replace(/[^/]*$/, '')}models/${model}.cfg`,
       library: ['spec/consensus'],

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { compareAll, replayAll } from '../../../../conformance/workflows/conform/jobs.ts';
-import { catalogueFor } from '../../../../conformance/workflows/conform/load.ts';
+import { projectFor } from '../../../../conformance/workflows/conform/load.ts';
 import type { ModelReport } from '../../../../conformance/workflows/conform/model-report.ts';
 import { byModel } from '../../../../conformance/workflows/conform/model-report.ts';
 import { emptyReport } from '../../../../conformance/workflows/conform/run.ts';
@@ -74,7 +74,7 @@ test('after an interrupt, a model that never started is counted as not run, even
   } as const;
   const jobs = ['a', 'b', 'c'].map((name, index) => ({ ...search, name, index }));
   const options = {
-    catalogue: await catalogueFor('one.mjs', folder.path),
+    project: await projectFor('one.mjs', folder.path),
     workers: 2,
     traceOut: undefined,
   };

@@ -79,7 +79,7 @@ async function resultOf(
       model,
       program: () => new KeptProgram(model, {}, initialLayout(model)),
       root: '',
-      isShipped: false,
+      rigour: 'full',
     },
     { ...budget, audit: 'all' },
     { onProgress() {} },

@@ -108,7 +108,7 @@ test.each<[string, string, string, readonly string[] | undefined]>([
     roots: [{ file: 'conformance/binding.ts', name: 'binding' }],
   });
   const found = changedFunctions(
-    { isOwn: true } as Version,
+    { containsEngine: true } as Version,
     codeOf((text) => text),
     codeOf((text) => text.replace(before, after)),
     new Set(['Up', 'Down', 'Size']),

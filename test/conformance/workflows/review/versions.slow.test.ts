@@ -3,12 +3,15 @@ import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { bindings } from '../../../../conformance/bindings/index.ts';
 import { titleOf } from '../../../../conformance/runner/compare/binding.ts';
-import { bindingsIn } from '../../../../conformance/runner/project/catalogue.ts';
-import { CompiledModules } from '../../../../conformance/workflows/review/compiled-node.ts';
+import { bindingsIn } from '../../../../conformance/runner/project/project.ts';
+import {
+  BUILT_IN_ENTRY,
+  reviewedProject,
+} from '../../../../conformance/workflows/review/project-node.ts';
 import { Repository } from '../../../../conformance/workflows/review/repository-node.ts';
 import { Snapshot } from '../../../../conformance/workflows/review/snapshot-node.ts';
 import {
-  isOwnInput,
+  compileOnce,
   loadable,
   readVersion,
 } from '../../../../conformance/workflows/review/versions-node.ts';
@@ -18,12 +21,11 @@ test("review can load the bindings of Lockstep's own repository, with all their 
   const repository = new Repository(fileURLToPath(new URL('.', import.meta.url)));
   const folder = new Folder();
   onTestFinished(() => folder.remove());
+  const project = await reviewedProject(repository.root, BUILT_IN_ENTRY);
   const version = readVersion(
-    new Snapshot(repository, undefined, realpathSync(folder.path), isOwnInput),
-    'conformance/bindings/index.ts',
+    new Snapshot(repository, undefined, realpathSync(folder.path), project.inputs),
+    project,
   );
-  const loaded = bindingsIn(
-    await import(loadable(version, new CompiledModules(folder.path).compile).url),
-  );
+  const loaded = bindingsIn(await import(loadable(version, compileOnce()).url));
   expect(loaded.map(titleOf)).toEqual(bindings.map(titleOf));
 });

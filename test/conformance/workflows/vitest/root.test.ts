@@ -7,7 +7,7 @@ import { liveBinding, traceBinding } from '../../../../conformance/runner/adapte
 import type { AnyBinding } from '../../../../conformance/runner/index.ts';
 import { counter } from '../../../../conformance/workflows/init/templates/counter/binding.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { catalogueOf } from '../../../../conformance/workflows/vitest/replay.ts';
+import { projectOfTest } from '../../../../conformance/workflows/vitest/replay.ts';
 import { Folder } from '../../cli/support.ts';
 
 const HOME = 'my (new) model';
@@ -37,7 +37,7 @@ function rootOf(binding: AnyBinding, frame = 'PATH:1:2', root?: string): string 
   const caller = frame.replace(/PATH|URL/, (kind) =>
     kind === 'URL' ? pathToFileURL(file).href : file,
   );
-  return catalogueOf(
+  return projectOfTest(
     {
       ...binding,
       madeAt: `Error: here\n    at make (${at('helpers/make.ts')}:1:2)\n    at ${caller}`,

@@ -1,5 +1,5 @@
 /**
- * A catalogue lists bugs that real systems had, each as a small edit to a protocol's source. The
+ * A fault list contains bugs that real systems had, each as a small edit to a protocol's source. The
  * source has no hooks for them.
  */
 import { mapValues, type Tagged } from '../../src/core/index.ts';
@@ -163,9 +163,9 @@ export function boundByModels<M, S, A extends Tagged>(
 }
 
 /** The mutants of one protocol, or of one part of it. */
-export interface Catalogue extends Bound {
+export interface FaultList extends Bound {
   /**
-   * For example `raft`, or `storage/log-file` if each part of the protocol has its own catalogue.
+   * For example `raft`, or `storage/log-file` if each part of the protocol has its own fault list.
    */
   readonly protocol: string;
   /** The module that exports the protocol's code, relative to the root of the package. */
@@ -174,8 +174,8 @@ export interface Catalogue extends Bound {
   /** Other bindings of the same code. Generated mutants are also checked on their models. */
   readonly others?: readonly Bound[];
   /**
-   * The name of another catalogue with the same code. Mutants are generated only for that
-   * catalogue.
+   * The name of another fault list with the same code. Mutants are generated only for that
+   * fault list.
    */
   readonly beside?: string;
 }
@@ -204,7 +204,7 @@ export interface Equivalent {
 }
 
 /**
- * The mutants of one catalogue that no model catches. The reasons are model-labelled: a language
+ * The mutants of one fault list that no model catches. The reasons are model-labelled: a language
  * model wrote them, and they are not proofs.
  */
 export interface KnownMutants {

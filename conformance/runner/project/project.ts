@@ -1,27 +1,70 @@
-/** A catalogue is a list of bindings. This file selects its models and resolves its paths. */
+/**
+ * A project is a list of bindings, with the settings that say how they are checked. This file makes
+ * that record, selects its models and resolves its paths.
+ */
 
 import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile, shellLine } from '../../support/index-node.ts';
 import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
+import type { Rigour } from '../compare/rigour.ts';
 import type { WideModel } from '../compare/wide.ts';
 import { packageRoot, typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 
-/** Bindings, and the folder that their paths are relative to. */
-export interface Catalogue {
+/** It is made once, when the bindings load. No other code asks whose bindings they are. */
+export interface Project {
   readonly bindings: readonly AnyBinding[];
+  /** The folder that the bindings' paths are relative to. */
   readonly root: string;
+  /** The rigour for the models as the bindings list them. */
+  readonly rigour: Rigour;
+  /**
+   * How a command selects bindings and models. With `files`, it names a file, and the unlisted
+   * models are the configurations near a module. With `protocols`, it names a protocol, whose
+   * manifest lists them, and many protocols share a short name such as `small`.
+   */
+  readonly naming: 'files' | 'protocols';
+  /**
+   * True if each configuration is written for certain bindings. Otherwise every binding of a module
+   * can run all of its configurations.
+   */
+  readonly hasFixedModels: boolean;
+  /** Whether the explorer contains the code, so that a link can show its steps. */
+  readonly isInExplorer: boolean;
   /** Set if the command line has changed the models that the bindings list. */
   readonly choice?: ModelChoice | undefined;
   /** Whether a test runner has loaded the code, and not Lockstep. */
   readonly isFromTest?: boolean;
 }
 
+export function projectOf(bindings: readonly AnyBinding[], root: string): Project {
+  return {
+    bindings,
+    root,
+    rigour: 'full',
+    naming: 'files',
+    hasFixedModels: false,
+    isInExplorer: false,
+  };
+}
+
+/** The project of some of the protocols that the package contains. */
+export function builtInProject(bindings: readonly AnyBinding[]): Project {
+  return {
+    bindings,
+    root: packageRoot(),
+    rigour: 'light',
+    naming: 'protocols',
+    hasFixedModels: true,
+    isInExplorer: true,
+  };
+}
+
 /** The effect of `--config` and `--constant`. It is plain data, so that threads can share it. */
 export interface ModelChoice {
-  /** If set, only these models remain. `binding` is a position in the original catalogue. */
+  /** If set, only these models remain. `binding` is a position in the original project. */
   readonly models?: readonly {
     readonly binding: number;
     readonly title: string;
@@ -35,20 +78,15 @@ export interface ModelChoice {
   readonly constant?: readonly string[] | undefined;
 }
 
-export function withChoice(catalogue: Catalogue, choice: ModelChoice | undefined): Catalogue {
+export function withChoice(project: Project, choice: ModelChoice | undefined): Project {
   const chosen = choice?.models;
-  const bindings = catalogue.bindings.flatMap((binding, i) => {
+  const bindings = project.bindings.flatMap((binding, i) => {
     if (choice?.titles?.includes(titleOf(binding)) === false) return [];
     if (chosen === undefined) return [binding];
     const models = chosen.filter((one) => one.binding === i).map(({ model }) => model);
     return models.length === 0 ? [] : [{ ...binding, models, wide: undefined }];
   });
-  return { ...catalogue, bindings, choice };
-}
-
-/** Whether the bindings are those of Lockstep's own protocols. */
-export function isOwnCatalogue({ root, bindings }: Catalogue): boolean {
-  return root === packageRoot() && bindings.every(({ spec }) => /^spec\/.+\//.test(spec));
+  return { ...project, bindings, choice };
 }
 
 /** One model of one binding. */
@@ -71,23 +109,23 @@ export interface Selected {
  * @param wide further models, which are all defaults
  */
 export function selectModels(
-  catalogue: Catalogue,
+  project: Pick<Project, 'bindings'>,
   asked: string | undefined,
   walking: boolean,
   wide: readonly Selected[] = [],
 ): readonly Selected[] {
-  const all = [...modelsOf(catalogue), ...wide];
+  const all = [...modelsOf(project), ...wide];
   const exists = (name: string): boolean => all.some((s) => hasName(s, name));
   const names = asked === undefined ? [] : namesIn(asked, all);
   const missing = names.find((name) => !exists(name));
-  const selected = catalogue.bindings.flatMap((binding) => {
+  const selected = project.bindings.flatMap((binding) => {
     const own = all.filter((s) => s.binding === binding);
     if (asked !== undefined) return own.filter((s) => names.some((name) => hasName(s, name)));
     const large = walking ? own.filter((s) => s.model.size === 'walks') : [];
     return large.length > 0 ? large : own.filter((s) => isDefault(s.model) || s.wide !== undefined);
   });
   if (selected.length > 0 && missing === undefined) return selected;
-  if (all.length === 0 && catalogue.bindings.some(isTraceBinding))
+  if (all.length === 0 && project.bindings.some(isTraceBinding))
     throw usageError(
       `A trace binding has no specification and no models. It can only replay ITF files: ${shellLine(['replay', 'BINDING', 'TRACES'])}`,
     );
@@ -98,11 +136,8 @@ export function selectModels(
 }
 
 /** The names of the models that are too large to run by default, and that nobody has selected. */
-export function leftOutModels(
-  catalogue: Catalogue,
-  selected: readonly Selected[],
-): readonly string[] {
-  return modelsOf(catalogue)
+export function leftOutModels(project: Project, selected: readonly Selected[]): readonly string[] {
+  return modelsOf(project)
     .filter(({ model }) => !isDefault(model) && selected.every((one) => one.model !== model))
     .map(({ name }) => name);
 }
@@ -118,8 +153,8 @@ export function hasName({ name, model }: Selected, asked: string): boolean {
   return name === asked || model.name === asked;
 }
 
-export function modelsOf(catalogue: Catalogue): readonly Selected[] {
-  return catalogue.bindings.flatMap((binding) =>
+export function modelsOf(project: Pick<Project, 'bindings'>): readonly Selected[] {
+  return project.bindings.flatMap((binding) =>
     binding.models.map((model) => ({ name: `${titleOf(binding)}/${model.name}`, binding, model })),
   );
 }
@@ -128,21 +163,24 @@ export function modelsOf(catalogue: Catalogue): readonly Selected[] {
  * The value of `--model` that selects only this model: its short name if that is unique, and
  * otherwise its full name.
  */
-export function unambiguous(catalogue: Catalogue, { model, name, wide }: Selected): string {
+export function unambiguous(project: Project, { model, name, wide }: Selected): string {
   if (wide !== undefined) return name;
-  return modelsOf(catalogue).filter((s) => s.model.name === model.name).length > 1
+  return modelsOf(project).filter((s) => s.model.name === model.name).length > 1
     ? name
     : model.name;
 }
 
 /** The number of states that the manifest records for a model, or a guess from the model's size. */
-export function expectedStates(catalogue: Catalogue, { binding, model, wide }: Selected): number {
+export function expectedStates(
+  project: Pick<Project, 'root'>,
+  { binding, model, wide }: Selected,
+): number {
   // A property-based test takes about as long as a search of this many states.
   if (wide !== undefined) return 30_000;
   // A state of a walk costs about as much as five states of a small model.
   if (model.walks !== undefined) return 5 * model.walks.count * model.walks.depth;
   const guess = { small: 1e4, default: 1e5, large: 1e6, walks: 1e6 }[model.size] ?? 1e5;
-  return recordOf(join(catalogue.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
+  return recordOf(join(project.root, dirname(binding.spec)), model.config)?.distinct ?? guess;
 }
 
 /** The paths of a model, as the user would type them, and the constants of the command line. */
@@ -152,31 +190,31 @@ export interface ModelPaths {
   readonly constant?: readonly string[] | undefined;
 }
 
-export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): ModelPaths {
+export function pathsOf(project: Project, selected: Selected, cwd: string): ModelPaths {
   const { binding, model } = selected;
   if ('kit' in binding)
     throw usageError(
       `${binding.protocol} uses the Raft kit, which has no model for this command. Run: ${shellLine(['conform'])}`,
     );
-  const spec = shownPath(catalogue, model.spec ?? binding.spec, cwd);
+  const spec = shownPath(project, model.spec ?? binding.spec, cwd);
   const config = join(dirname(spec), model.config);
-  const { choice } = catalogue;
+  const { choice } = project;
   if (choice === undefined) return { spec, config };
   return { spec, config: typedPath(cwd, resolve(cwd, config)), constant: choice.constant };
 }
 
 /** The path of a binding's file, as the user would type it. */
-export function shownPath(catalogue: Catalogue, file: string, cwd: string): string {
-  return typedPath(cwd, resolve(catalogue.root, file));
+export function shownPath(project: Project, file: string, cwd: string): string {
+  return typedPath(cwd, resolve(project.root, file));
 }
 
 /**
  * Returns a function that reads a binding's files. The function returns undefined for a missing
  * file.
  */
-export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
+export function sourceReader(project: Project): (file: string) => string | undefined {
   return (file) => {
-    const path = resolve(catalogue.root, file);
+    const path = resolve(project.root, file);
     return isRegularFile(path) ? readTextFile(path) : undefined;
   };
 }

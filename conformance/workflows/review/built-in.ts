@@ -4,14 +4,22 @@
  */
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
-import type { OwnCatalogue } from './request.ts';
+import type { ReviewedProject } from './request.ts';
 
 const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [
   ...equivalent,
   ...surviving,
 ]);
 
-export const catalogue: OwnCatalogue = {
+const INPUTS =
+  /^([^/]+\.json$|(src|conformance)\/tsconfig|src\/(?!node\/)|conformance\/bindings\/|spec\/.*(?<!\.cfg|\.md)$)/;
+
+export const settings: Omit<ReviewedProject, 'entry'> = {
+  home: '',
+  rigour: 'light',
+  isPure: true,
+  containsEngine: true,
+  inputs: (path) => INPUTS.test(path),
   explored: protocolNames(),
   known: new Map(listed.map(({ id, reason }) => [id, reason])),
 };

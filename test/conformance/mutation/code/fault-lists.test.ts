@@ -1,4 +1,4 @@
-/** The mutant catalogues are consistent with the code, and a stale mutant is an error. */
+/** The fault lists are consistent with the code, and a stale mutant is an error. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { clientMutants } from '../../../../conformance/bindings/client/mutants.ts';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
 import { multiPaxosSnapshotsMutants } from '../../../../conformance/bindings/multi-paxos/mutants-snapshots.ts';
-import { catalogues } from '../../../../conformance/bindings/mutants.ts';
+import { faultLists } from '../../../../conformance/bindings/mutants.ts';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
 import {
   pullRaftMutants,
@@ -14,10 +14,10 @@ import {
 } from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { raftMutants, raftProperties } from '../../../../conformance/bindings/raft/mutants.ts';
 import { storageMutants } from '../../../../conformance/bindings/storage/mutants.ts';
-import { type Mutant, modelsFor } from '../../../../conformance/mutation/catalogue.ts';
 import { runMutants } from '../../../../conformance/mutation/code/run-node.ts';
 import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
 import { StaleMutant } from '../../../../conformance/mutation/edit.ts';
+import { type Mutant, modelsFor } from '../../../../conformance/mutation/fault-list.ts';
 import { MutationSetupError } from '../../../../conformance/mutation/verdict.ts';
 import type { Plain } from '../../../../conformance/runner/compare/binding.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../../src/storage/index.ts';
@@ -41,43 +41,43 @@ function constantOf(name: string): Plain {
   return /^Max(Entries|Index|Configs|Appends|Refusals)$/.test(name) ? 0 : [];
 }
 
-describe.each(catalogues.map((c) => [c.protocol, c] as const))(
+describe.each(faultLists.map((c) => [c.protocol, c] as const))(
   'the mutants of %s',
-  (_, catalogue) => {
+  (_, faultList) => {
     it("mutant ids are unique within each protocol's list of mutants", () => {
-      expect(new Set(catalogue.mutants.map((m) => m.id)).size).toBe(catalogue.mutants.length);
+      expect(new Set(faultList.mutants.map((m) => m.id)).size).toBe(faultList.mutants.length);
     });
 
     it("each protocol's list of mutants includes a harmless change as a control", () => {
-      expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
+      expect(faultList.mutants.some((m) => m.control === true)).toBe(true);
     });
 
     it("every model that a mutant refers to by name is in its protocol's list of models", () => {
       // The small model of Paxos is itself a default.
-      expect(catalogue.models.map((m) => m.size)).toContain('default');
+      expect(faultList.models.map((m) => m.size)).toContain('default');
       expect(
-        catalogue.models.filter(
+        faultList.models.filter(
           (m) => m.size === 'small' || (m.name === 'small' && m.size === 'default'),
         ),
       ).not.toEqual([]);
-      const names = catalogue.models.map((m) => m.name);
+      const names = faultList.models.map((m) => m.name);
       expect(new Set(names).size).toBe(names.length);
-      for (const { model } of catalogue.mutants)
+      for (const { model } of faultList.mutants)
         if (model !== undefined) expect(names).toContain(model);
     });
 
     it('every specification and .cfg file that a list of mutants refers to exists', () => {
-      const stories = catalogue.mutants.flatMap(({ story }) =>
+      const stories = faultList.mutants.flatMap(({ story }) =>
         story === undefined ? [] : [story.spec, story.config],
       );
-      const configs = catalogue.models.map((m) => join(dirname(catalogue.spec), m.config));
-      for (const file of [catalogue.spec, ...configs, ...stories])
+      const configs = faultList.models.map((m) => join(dirname(faultList.spec), m.config));
+      for (const file of [faultList.spec, ...configs, ...stories])
         expect({ file, isThere: existsSync(join(root, file)) }).toMatchObject({ isThere: true });
     });
   },
 );
 
-describe('the catalogue of Paxos', () => {
+describe('the fault list of Paxos', () => {
   it('the Paxos mutants have the ids X1 to X12, and only X12 is marked as harmless', () => {
     expect(paxosMutants.mutants.map((m) => m.id)).toEqual(
       Array.from({ length: 12 }, (_, i) => `X${i + 1}`),
@@ -88,7 +88,7 @@ describe('the catalogue of Paxos', () => {
   });
 });
 
-describe('the catalogue of MultiPaxos', () => {
+describe('the fault list of MultiPaxos', () => {
   it('the MultiPaxos mutants have the ids M1 to M23, and M12 is marked as harmless', () => {
     expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(
       Array.from({ length: 23 }, (_, i) => `M${i + 1}`),
@@ -101,7 +101,7 @@ describe('the catalogue of MultiPaxos', () => {
   });
 });
 
-describe('the catalogue of MultiPaxos with snapshots', () => {
+describe('the fault list of MultiPaxos with snapshots', () => {
   it('the MultiPaxos snapshot mutants have the ids N1 to N7, and N7 is marked as harmless', () => {
     expect(multiPaxosSnapshotsMutants.mutants.map((m) => m.id)).toEqual(
       Array.from({ length: 7 }, (_, i) => `N${i + 1}`),
@@ -112,7 +112,7 @@ describe('the catalogue of MultiPaxos with snapshots', () => {
   });
 });
 
-describe('the catalogue of Raft', () => {
+describe('the fault list of Raft', () => {
   it('the Raft mutants have the ids R1 to R56', () => {
     expect(raftMutants.mutants.map((m) => m.id)).toEqual(
       Array.from({ length: 56 }, (_, i) => `R${i + 1}`),
@@ -127,7 +127,7 @@ describe('the catalogue of Raft', () => {
   });
 });
 
-describe('the catalogue of pull-based Raft', () => {
+describe('the fault list of pull-based Raft', () => {
   it('the pull-based Raft mutants have the ids P1 to P21, and P16 is marked as harmless', () => {
     expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(
       Array.from({ length: 21 }, (_, i) => `P${i + 1}`),
@@ -151,7 +151,7 @@ describe('the catalogue of pull-based Raft', () => {
   });
 });
 
-describe('the catalogue of clients', () => {
+describe('the fault list of clients', () => {
   it('the client mutants have the ids C1 to C20, and C17 is marked as harmless', () => {
     expect(clientMutants.mutants.map((m) => m.id)).toEqual(
       Array.from({ length: 20 }, (_, i) => `C${i + 1}`),
@@ -162,7 +162,7 @@ describe('the catalogue of clients', () => {
   });
 });
 
-describe('the catalogues of storage', () => {
+describe('the fault lists of storage', () => {
   const mutants = storageMutants.flatMap((c) => c.mutants);
 
   it('the storage mutants have the ids S1 to S16, and S9, S13 and S16 are marked as harmless', () => {
