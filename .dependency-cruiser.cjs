@@ -45,13 +45,17 @@ const COMPILER_PHASES = [
 
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 
-function inOrder(name, parent, folders) {
+/** @param open for some folders, the further modules that they may import */
+function inOrder(name, parent, folders, open = {}) {
   return folders.map((folder, i) =>
     forbid(
       `${name}-${folder}`,
       `The order in ${parent}/ is: ${folders.join(', ')}.`,
       { path: `^${parent}/${folder}/` },
-      { path: `^${parent}/`, pathNot: `^${parent}/(${folders.slice(0, i + 1).join('|')})/` },
+      {
+        path: `^${parent}/`,
+        pathNot: [`^${parent}/(${folders.slice(0, i + 1).join('|')})/`, ...(open[folder] ?? [])],
+      },
     ),
   );
 }
@@ -144,17 +148,34 @@ const src = [
   ),
 ];
 
+/** The entry point `lockstep-consensus/conformance`. */
+const BINDING_ENTRY = '^conformance/index\\.ts$';
+/** The seeded faults lie beside the bindings, but only `mutate` and the explorer use them. */
+const FAULTS = '^conformance/bindings.*/(index|known|mutants[^/]*|reports|stories)\\.ts$';
+
 const conformance = [
-  ...inOrder('order', 'conformance', FOLDERS),
+  ...inOrder('order', 'conformance', FOLDERS, { bindings: [BINDING_ENTRY] }),
+  forbid(
+    'bindings-use-the-package',
+    'A built-in binding gets no more of Lockstep than the binding of a user, who can then copy it.',
+    { path: '^conformance/bindings/', pathNot: FAULTS },
+    { path: ['^conformance/(?!bindings/)', FAULTS], pathNot: BINDING_ENTRY },
+  ),
+  forbid(
+    'bindings-stand-alone',
+    "A copy of a protocol's binding needs no other folder of bindings than the shared one.",
+    { path: '^conformance/bindings/([^/]+)/' },
+    { path: '^conformance/bindings/', pathNot: '^conformance/bindings/(common|$1)/' },
+  ),
   ...inOrder('checker', CHECKER, CHECKER_PHASES),
   ...inOrder('compiler', `${CHECKER}/compile`, COMPILER_PHASES),
   forbid(
     'by-the-entry-point',
     'A folder imports another only through its index.ts or index-node.ts.',
-    { path: '^conformance/([^/]+)' },
+    { path: '^conformance/([^/]+)/' },
     {
       path: '^conformance/',
-      pathNot: ['^conformance/$1/', '^conformance/[^/]+/index(-node)?\\.ts$'],
+      pathNot: ['^conformance/$1/', '^conformance/[^/]+/index(-node)?\\.ts$', BINDING_ENTRY],
     },
   ),
   forbid(

@@ -1,6 +1,8 @@
 /** Binds pure state-transition functions to a TLA+ specification. Nothing here needs Node. */
-export { rememberingModel } from './bindings/index.ts';
+export { rememberingModel } from './bindings/common/system/model.ts';
 export {
+  type Abstraction,
+  type Accepted,
   type AnyBinding,
   anyBinding,
   asName,
@@ -9,13 +11,21 @@ export {
   asNumbers,
   type Binding,
   type BoundModel,
+  type ClusterState,
+  type DefaultWalks,
+  type Draw,
   each,
+  type HelperCall,
+  historyOf,
+  type InvalidInput,
+  type LongWalks,
   notWritten,
   type OfPart,
   ofPart,
   type Plain,
   pureBinding,
   type Refinement,
+  type RequiredStep,
   role,
   type SpecStep,
   type Tla,

@@ -58,6 +58,9 @@ const planted: readonly Planted[] = [
   ['by-the-entry-point', 'conformance/runner/b.ts', '../checker/compile/index.ts'],
   ['comparison-knows-no-kind', 'conformance/runner/compare/a.ts', '../pure/sides.ts'],
   ['replay-knows-no-kind', 'conformance/runner/replay/index.ts', '../declared/sides.ts'],
+  ['bindings-use-the-package', 'conformance/bindings/raft/a.ts', '../../runner/index.ts'],
+  ['bindings-use-the-package', 'conformance/bindings/raft/b.ts', './mutants.ts'],
+  ['bindings-stand-alone', 'conformance/bindings/raft/c.ts', '../paxos/binding.ts'],
   ['centre-needs-no-store', 'conformance/bindings/a.ts', '../../src/node/store/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/a.ts', '../values/index.ts'],
   ['reference-is-independent', 'conformance/checker/reference/b.ts', '../semantics/a.ts'],
@@ -83,6 +86,9 @@ const allowed: readonly (readonly [from: string, to: string])[] = [
   ['conformance/runner/files.ts', 'node:fs'],
   ['conformance/runner/ok.ts', '../../src/core/index.ts'],
   ['conformance/bindings/ok.ts', '../../src/paxos/index.ts'],
+  ['conformance/bindings/raft/entry.ts', '../../index.ts'],
+  ['conformance/bindings/raft/shared.ts', '../common/models.ts'],
+  ['conformance/bindings/raft/mutants.ts', '../../mutation/index.ts'],
   ['test/ok.ts', '../conformance/checker/values/index.ts'],
 ];
 

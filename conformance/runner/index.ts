@@ -90,13 +90,10 @@ export type { Rigour } from './compare/rigour.ts';
 export { DEFAULT_SEED, type SearchOptions } from './compare/search.ts';
 export type { Relation, Sides } from './compare/sides.ts';
 export {
-  asMap,
-  asMaps,
   asName,
   asNames,
   asNumber,
   asNumbers,
-  asSets,
   constantReader,
   createTla,
   explicit,

@@ -1,7 +1,7 @@
 /** Binds spec/basic/BasicPullRaft.tla to its code. It uses only what the package exports. */
 import type { Input, Message, State } from '../../../src/basic/pull-raft.ts';
 import * as original from '../../../src/basic/pull-raft.ts';
-import { type AnyBinding, each, pureBinding, role } from '../../runner/index.ts';
+import { type AnyBinding, each, pureBinding, role } from '../../index.ts';
 
 interface Constants {
   readonly Server: readonly string[];

@@ -4,7 +4,7 @@
  */
 import type { Input, Message, State } from '../../../src/basic/raft.ts';
 import * as original from '../../../src/basic/raft.ts';
-import { type AnyBinding, each, pureBinding, role } from '../../runner/index.ts';
+import { type AnyBinding, each, pureBinding, role } from '../../index.ts';
 
 interface Constants {
   readonly Server: readonly string[];

@@ -2,8 +2,8 @@
 import * as pull from '../../../src/basic/pull-raft.ts';
 import * as push from '../../../src/basic/raft.ts';
 import type { Outcome, Protocol, Tagged } from '../../../src/core/index.ts';
-import { asServer } from '../server/as-server.ts';
-import { unchecked } from '../server/server.ts';
+import { asServer } from '../common/server/as-server.ts';
+import { unchecked } from '../common/server/server.ts';
 
 export interface Code<S, M, I> {
   Init(id: string, servers: readonly string[]): S;

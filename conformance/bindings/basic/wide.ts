@@ -11,7 +11,7 @@ import {
   type Plain,
   type Wide,
   type WideModel,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { varied } from '../common/varied.ts';
 import {
   belowBoundary,

@@ -20,7 +20,6 @@ import {
 import { at, type Model } from '../../../src/core/index.ts';
 import {
   type Abstraction,
-  asMap,
   asName,
   asNames,
   asNumber,
@@ -30,13 +29,14 @@ import {
   type Plain,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { sameActions } from '../common/actions.ts';
+import { asMap } from '../common/constants.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
+import { observedModel } from '../common/system/model.ts';
 import { historyOf, networkOf, processesOf } from '../common/systems.ts';
 import { recordSet, scalarFields } from '../common/values.ts';
-import { observedModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
 import { ACTIONS, type Variable } from './generated.ts';
 import { clientOf, clusterOf } from './processes.ts';

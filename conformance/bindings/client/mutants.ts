@@ -2,7 +2,7 @@
 
 import { invariants, stepProperties } from '../../../src/client/index.ts';
 import { boundByModels, type FaultList, type Mutant, propertiesOf } from '../../mutation/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { clientBinding, clientConfig } from './binding.ts';
 
 const ACTIONS = 'src/client/actions.ts';

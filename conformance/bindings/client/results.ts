@@ -6,8 +6,8 @@
 import type { ClientModelConfig, client } from '../../../src/client/index.ts';
 import { asGiven, asRecord } from '../../../src/core/assert.ts';
 import { kept, mapValues } from '../../../src/core/index.ts';
+import { firstDifference } from '../common/server/same-data.ts';
 import { RESULTS } from '../common/varied.ts';
-import { firstDifference } from '../server/same-data.ts';
 
 type ClientProtocol = (typeof client)['protocol'];
 

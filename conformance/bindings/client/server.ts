@@ -8,8 +8,8 @@ import {
   type ProcessState,
 } from '../../../src/client/index.ts';
 import { mapOf } from '../../../src/core/index.ts';
-import { asServer } from '../server/as-server.ts';
-import { unchecked } from '../server/server.ts';
+import { asServer } from '../common/server/as-server.ts';
+import { unchecked } from '../common/server/server.ts';
 import { withAnyResults } from './results.ts';
 
 const protocol = asServer<ClientModelConfig, ProcessState, ProcessInput, Message, ProcessDurable>(

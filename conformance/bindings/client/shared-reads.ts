@@ -5,7 +5,7 @@
 import { match } from 'ts-pattern';
 import { at, compare, type Model, mapOf } from '../../../src/core/index.ts';
 import { Readers } from '../../../src/replica/readers.ts';
-import { asNames, asNumber, type Binding, type Plain } from '../../runner/index.ts';
+import { asNames, asNumber, type Binding, type Plain } from '../../index.ts';
 import { sameActions } from '../common/actions.ts';
 
 /** Readers, each with the number of its read or with an index. */

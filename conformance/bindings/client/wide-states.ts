@@ -19,8 +19,7 @@ import {
   type Session,
 } from '../../../src/client/index.ts';
 import { at, insert, type Model, mapOf } from '../../../src/core/index.ts';
-import type { Draw } from '../../runner/index.ts';
-import { attempt } from '../../support/index.ts';
+import type { Draw } from '../../index.ts';
 import { asNetwork, belowBoundary, times, upTo } from '../common/wide.ts';
 
 /** What a client is busy with. */
@@ -247,8 +246,11 @@ export function observedClients(
   const appliers = times(draw.below(4), () =>
     draw.pick([servers.leader, draw.pick(config.servers)]),
   );
-  return appliers.reduce(
-    (state, s) => attempt(() => code.next(state, { type: 'Apply', s })) ?? state,
-    invented,
-  );
+  return appliers.reduce((state, s) => {
+    try {
+      return code.next(state, { type: 'Apply', s }) ?? state;
+    } catch {
+      return state;
+    }
+  }, invented);
 }

@@ -1,7 +1,7 @@
 /** The property-based tests of the client protocol. */
 
 import type { ClientAction, ObservedClients } from '../../../src/client/index.ts';
-import type { Wide, WideModel } from '../../runner/index.ts';
+import type { Wide, WideModel } from '../../index.ts';
 import { varied } from '../common/varied.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
 import { clientConfig } from './binding.ts';

@@ -1,7 +1,7 @@
 /** Builds the tables that map the code's actions to the steps of a specification. */
 import { asGiven } from '../../../src/core/assert.ts';
 import { at, kept, type Model, mapOf, mapValues, type Tagged } from '../../../src/core/index.ts';
-import type { Accepted, SpecStep, Tla, TlaValue } from '../../runner/index.ts';
+import type { Accepted, SpecStep, Tla, TlaValue } from '../../index.ts';
 import type { ActionPattern, Run } from './deep.ts';
 
 /** Maps an action of the code to one step of a specification. */

@@ -4,7 +4,7 @@
  * constants, and may read no outer variable that changes.
  */
 import { at, kept, mapOf, none, type Observer, type System } from '../../../src/core/index.ts';
-import type { SpecStep } from '../../runner/index.ts';
+import type { SpecStep } from '../../index.ts';
 import type { Processes } from './systems.ts';
 
 /** An event at server `i`. */

@@ -4,8 +4,7 @@
  * against the specification, and records its last state in a TLA+ module.
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
-import { TlaError } from '../../checker/index.ts';
-import type { Binding, Plain } from '../../runner/index.ts';
+import type { Binding, Plain } from '../../index.ts';
 import { type ListedModel, modelsOf } from './models.ts';
 
 /** Matches the actions that have these fields. A nested object matches in the same way. */
@@ -79,9 +78,8 @@ function statesOf<S, A extends Tagged>(code: Model<S, A>, run: Run): readonly S[
 export function startOf(constant: (name: string) => Plain): string | undefined {
   try {
     return String(constant('Start'));
-  } catch (error) {
-    if (error instanceof TlaError) return undefined;
-    throw error;
+  } catch {
+    return undefined;
   }
 }
 
@@ -103,7 +101,7 @@ export function withDeepModels<S, A extends Tagged, V extends string>(
       const start = startOf(constant);
       if (start === undefined) return code;
       const steps = runs[start];
-      if (steps === undefined) throw new TlaError('usage', `The binding has no run named ${start}`);
+      if (steps === undefined) throw new Error(`the binding has no run named ${start}`);
       const run = (): readonly S[] => statesOf(code, steps);
       return {
         run,

@@ -1,6 +1,5 @@
 /** Finds the configurations of the built-in models by their names. */
-import type { BugScenario } from '../../mutation/index.ts';
-import type { BoundModel } from '../../runner/index.ts';
+import type { BoundModel } from '../../index.ts';
 
 /**
  * By default, a model has the configuration `models/STEM_NAME.cfg`, and the size `default`, or
@@ -15,16 +14,4 @@ export function modelsOf(stem: string, models: readonly ListedModel[]): readonly
     size: settings.walks === undefined ? 'default' : 'walks',
     ...settings,
   }));
-}
-
-/** Finds the model in which a module has the same bug as a mutant, and violates the property. */
-export function bugStories(
-  folder: string,
-  module: string,
-  root: string = `MC${module}Bug`,
-): (name: string) => BugScenario {
-  return (name) => ({
-    spec: `spec/${folder}/${root}.tla`,
-    config: `spec/${folder}/bugs/${module}_${name}_bug.cfg`,
-  });
 }

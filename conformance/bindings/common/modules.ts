@@ -14,7 +14,7 @@ import type {
   SpecStep,
   Tla,
   Wide,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import type { Naming } from './actions.ts';
 import { type DeepModel, type Run, withDeepModels } from './deep.ts';
 

@@ -19,7 +19,7 @@ import {
   type SpecStep,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 
 /** A system, of which only the processes are read. */
 export interface Processes<P> {

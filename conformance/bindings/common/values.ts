@@ -1,7 +1,7 @@
 /** Converts the plain data that has the same form in every specification. */
 import { asRecord } from '../../../src/core/assert.ts';
 import { none } from '../../../src/core/index.ts';
-import type { Tla, TlaValue } from '../../runner/index.ts';
+import type { Tla, TlaValue } from '../../index.ts';
 
 /**
  * Converts the fields that are numbers, booleans or strings. A string is a model value, except in

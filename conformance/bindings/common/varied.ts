@@ -3,7 +3,7 @@
  * s2 and s3 have the same order as text, as keys of an object and in the configuration. Users'
  * names do not.
  */
-import type { WideModel } from '../../runner/index.ts';
+import type { WideModel } from '../../index.ts';
 import { times } from './wide.ts';
 
 /** A model takes its names from one of the lists. */

@@ -3,7 +3,7 @@
  * logs.
  */
 import { compare, insert } from '../../../src/core/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 
 export function times<T>(count: number, make: (k: number) => T): readonly T[] {
   return Array.from({ length: count }, (_, k) => make(k));

@@ -24,7 +24,6 @@ import type {
 import * as code from '../../../src/multi-paxos/index.ts';
 import {
   type Abstraction,
-  asMap,
   asName,
   asNames,
   asNumber,
@@ -33,12 +32,13 @@ import {
   type Plain,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import type { StepOf } from '../common/actions.ts';
+import { asMap } from '../common/constants.ts';
 import { bindingOf, type ModelGroup, type SpecModule } from '../common/modules.ts';
+import { observedModel } from '../common/system/model.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
 import { scalarFields } from '../common/values.ts';
-import { observedModel } from '../system/model.ts';
 import type { Variable } from './generated.ts';
 import { loseStep, lossy } from './losses.ts';
 

@@ -13,7 +13,7 @@ import type {
   SnapshotInput,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import type { RequiredStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../index.ts';
 import { sameNames } from '../common/actions.ts';
 import { requiredByServer, UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';

@@ -7,7 +7,7 @@ import { none } from '../../../src/core/index.ts';
 import type * as code from '../../../src/multi-paxos/index.ts';
 import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
 import type { PartialSnapshot } from '../../../src/multi-paxos/types.ts';
-import { type Abstraction, asNumber, type Plain, type Tla } from '../../runner/index.ts';
+import { type Abstraction, asNumber, type Plain, type Tla } from '../../index.ts';
 import { prefixed, specStepWith } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
 import { recordSet, scalarFields } from '../common/values.ts';

@@ -1,7 +1,7 @@
 /** Adds the loss of messages to a model of MultiPaxos. */
 import { type Model, mapValues, none, type Tagged } from '../../../src/core/index.ts';
 import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
-import { asNumber, type SpecStep, type Tla } from '../../runner/index.ts';
+import { asNumber, type SpecStep, type Tla } from '../../index.ts';
 import type { Constants, Rules } from '../common/modules.ts';
 
 /** MCMultiPaxosExtended!Lose: all messages on their way to server `i` are lost. */

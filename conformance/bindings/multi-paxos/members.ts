@@ -9,7 +9,6 @@ import type {
 import { multiPaxos as server } from '../../../src/replica/protocols/multi-paxos.ts';
 import {
   type Abstraction,
-  asMap,
   asName,
   asNames,
   asNumber,
@@ -17,9 +16,10 @@ import {
   type RequiredStep,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { grouped } from '../common/actions.ts';
 import { requiredByServer } from '../common/by-server.ts';
+import { asMap } from '../common/constants.ts';
 import { modelsOf } from '../common/models.ts';
 import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
 import { type Code, perReplica, type ToSpecStep } from './binding.ts';

@@ -4,7 +4,7 @@
  */
 
 import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { type Code, multiPaxosBinding } from './binding.ts';
 import { multiPaxosExtended } from './extended.ts';
 import { multiPaxosStepBinding } from './step.ts';

@@ -1,7 +1,7 @@
 /** Plausible bugs in an implementation of membership changes, as edits to src/multi-paxos. */
 
 import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { type Code, multiPaxosBinding } from './binding.ts';
 import { multiPaxosMembers } from './members.ts';
 import { multiPaxosStepBinding } from './step.ts';

@@ -15,7 +15,7 @@ import {
   type Mutant,
   propertiesOf,
 } from '../../mutation/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { type Code, multiPaxosBinding } from './binding.ts';
 import { multiPaxosSnapshots, snapshotsConfig } from './snapshots.ts';
 import { multiPaxosStepBinding } from './step.ts';

@@ -2,7 +2,7 @@
 
 import { invariants, stepProperties } from '../../../src/multi-paxos/index.ts';
 import { boundByModels, type FaultList, type Mutant, propertiesOf } from '../../mutation/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { type Code, multiPaxosBinding, multiPaxosConfig } from './binding.ts';
 import { multiPaxosCore } from './core.ts';
 import { extendedBounds } from './mutants-extended.ts';

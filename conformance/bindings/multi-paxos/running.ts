@@ -26,7 +26,7 @@ import {
   VoteOf,
 } from '../../../src/multi-paxos/index.ts';
 import { IsPrepareQuorum } from '../../../src/multi-paxos/log.ts';
-import type { Refinement } from '../../runner/index.ts';
+import type { Refinement } from '../../index.ts';
 import { propertiesByServer } from '../common/by-server.ts';
 import type { Code } from './binding.ts';
 

@@ -1,9 +1,9 @@
 /** The assemblies of MultiPaxos, with each step checked as a server takes it. */
 import * as code from '../../../src/multi-paxos/index.ts';
 import { multiPaxos as runnable } from '../../../src/replica/protocols/multi-paxos.ts';
-import { onServers } from '../server/as-server.ts';
-import { recordDisk } from '../server/disk.ts';
-import type { Server } from '../server/server.ts';
+import { onServers } from '../common/server/as-server.ts';
+import { recordDisk } from '../common/server/disk.ts';
+import type { Server } from '../common/server/server.ts';
 
 const multiPaxosServer: Server<
   code.MultiPaxosModelConfig,

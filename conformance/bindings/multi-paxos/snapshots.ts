@@ -14,7 +14,7 @@ import {
   type Plain,
   type RequiredStep,
   type Tla,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { grouped } from '../common/actions.ts';
 import { requiredByServer } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';

@@ -12,11 +12,11 @@ import type {
   ObservedMultiPaxos,
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
-import type { Binding } from '../../runner/index.ts';
+import type { Binding } from '../../index.ts';
 import { actionTable } from '../common/actions.ts';
 import { MEMBER_CHANGES, plannedByServer, rememberingObserver } from '../common/by-server.ts';
 import { bindingOf, type ModelGroup, type Rules } from '../common/modules.ts';
-import { observedModel } from '../system/model.ts';
+import { observedModel } from '../common/system/model.ts';
 import { type Code, type MultiPaxosModule, stepIn, type ToSpecStep } from './binding.ts';
 import { type Lose, lossy, withLosses } from './losses.ts';
 import { withinRoom } from './room.ts';

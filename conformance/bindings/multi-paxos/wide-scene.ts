@@ -14,7 +14,7 @@ import type {
   Snapshot,
   Vote,
 } from '../../../src/multi-paxos/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { belowBoundary, subset, times, upTo } from '../common/wide.ts';
 
 /** A ballot with its owner. */

@@ -11,7 +11,7 @@ import type {
   ObservedMultiPaxos,
   ReplicaMessage,
 } from '../../../src/multi-paxos/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { asNetwork } from '../common/wide.ts';
 import { inboxOf } from './wide-messages.ts';
 import { anyReplica, type Replica, restingReplica } from './wide-replicas.ts';

@@ -6,7 +6,7 @@
 
 import { compare } from '../../../src/core/index.ts';
 import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
-import type { Draw, WideModel } from '../../runner/index.ts';
+import type { Draw, WideModel } from '../../index.ts';
 import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { asNetwork, setOf, times, withoutOld } from '../common/wide.ts';

@@ -13,8 +13,8 @@ import type {
 } from '../../../src/paxos/index.ts';
 import * as original from '../../../src/paxos/index.ts';
 import { initial } from '../../../src/system/index.ts';
-import { type AnyBinding, each, pureBinding } from '../../runner/index.ts';
-import { rememberingModel } from '../system/model.ts';
+import { type AnyBinding, each, pureBinding } from '../../index.ts';
+import { rememberingModel } from '../common/system/model.ts';
 
 type Names = readonly string[];
 

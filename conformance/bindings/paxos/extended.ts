@@ -1,14 +1,7 @@
 /** Adds the deep models to the binding of Paxos. */
 import type { PaxosAction, PaxosModelConfig, PaxosSystem } from '../../../src/paxos/index.ts';
-import {
-  asMap,
-  asName,
-  asNames,
-  asNumbers,
-  asSets,
-  type Binding,
-  type Plain,
-} from '../../runner/index.ts';
+import { asName, asNames, asNumbers, type Binding, type Plain } from '../../index.ts';
+import { asMap, asSets } from '../common/constants.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { opened } from '../common/opened.ts';
 import { paxosBinding, paxosConfig } from './binding.ts';

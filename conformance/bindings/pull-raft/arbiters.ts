@@ -1,7 +1,7 @@
 /** Binds src/pull-raft/arbiters.ts to spec/pull-raft/PullLogArbiters.tla. */
 import { at, none } from '../../../src/core/index.ts';
 import { arbiters, type reconfig } from '../../../src/pull-raft/index.ts';
-import { asNames, type Binding, ofPart, type Plain } from '../../runner/index.ts';
+import { asNames, type Binding, ofPart, type Plain } from '../../index.ts';
 import { grouped, type Named, specStepOf, specStepWith } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
 import {

@@ -22,24 +22,23 @@ import type {
   Reading,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import type { Refinement } from '../../runner/index.ts';
+import type { Refinement } from '../../index.ts';
 import {
   type Abstraction,
-  asMap,
   asNames,
   asNumber,
-  asSets,
   type Binding,
   ofPart,
   type Plain,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { type Named, type StepOf, specStepOf } from '../common/actions.ts';
+import { asMap, asSets } from '../common/constants.ts';
 import { bindingOf, type ModelGroup, type SpecModule } from '../common/modules.ts';
+import { observedModel } from '../common/system/model.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
 import { recordSet, scalarFields } from '../common/values.ts';
-import { observedModel } from '../system/model.ts';
 import type { Variable } from './generated.ts';
 
 /** The exports of src/pull-raft, or of a mutant of it. */

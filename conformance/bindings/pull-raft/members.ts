@@ -8,9 +8,10 @@ import type {
   PullRaftState,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import { asMaps, asNames, asNumber, type Plain, type Tla } from '../../runner/index.ts';
+import { asNames, asNumber, type Plain, type Tla } from '../../index.ts';
 import { prefixed, type StepOf, specStepOf } from '../common/actions.ts';
 import { UNMATCHED_EVENTS } from '../common/by-server.ts';
+import { asMaps } from '../common/constants.ts';
 import { modelsOf } from '../common/models.ts';
 import { perMember, type Variables, values } from './binding.ts';
 import { MEMBERS_RULES } from './running-members.ts';

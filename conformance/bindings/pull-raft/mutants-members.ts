@@ -1,7 +1,7 @@
 /** Bugs in membership changes, as changes to src/pull-raft. */
 
 import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { type Code, pullRaftBinding } from './binding.ts';
 import { pullRaftMembers } from './members.ts';
 import { pullRaftStepBinding } from './step.ts';

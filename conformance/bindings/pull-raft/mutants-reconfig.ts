@@ -3,9 +3,9 @@
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
+import type { Binding } from '../../index.ts';
 import { type Bound, boundByModels, type FaultList, type Mutant } from '../../mutation/index.ts';
-import type { Binding } from '../../runner/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import { pullRaftArbitersBinding } from './arbiters.ts';
 import type { Code } from './binding.ts';
 import { pullRaftReconfigBinding } from './reconfig.ts';

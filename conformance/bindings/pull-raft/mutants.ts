@@ -10,6 +10,7 @@ import {
   progress,
   stepProperties,
 } from '../../../src/pull-raft/index.ts';
+import type { Plain } from '../../index.ts';
 import {
   type BugScenario,
   boundByModels,
@@ -17,8 +18,7 @@ import {
   type Mutant,
   type Properties,
 } from '../../mutation/index.ts';
-import type { Plain } from '../../runner/index.ts';
-import { bugStories } from '../common/models.ts';
+import { bugStories } from '../common/stories.ts';
 import type { Code } from './binding.ts';
 import { pullRaftBinding, pullRaftConfig } from './binding.ts';
 import { pullRaftCore } from './core.ts';

@@ -8,13 +8,13 @@ import {
   type Abstraction,
   asNames,
   asNumber,
-  asSets,
   type Binding,
   ofPart,
   type Plain,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { sameActions } from '../common/actions.ts';
+import { asSets } from '../common/constants.ts';
 import { modelsOf } from '../common/models.ts';
 import { recordSet } from '../common/values.ts';
 

@@ -37,7 +37,7 @@ import {
   type RunningMember,
   type Taken,
 } from '../../../src/pull-raft/index.ts';
-import type { RequiredStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../index.ts';
 import type { StepOf } from '../common/actions.ts';
 import { propertiesByServer, requiredByServer } from '../common/by-server.ts';
 import { once, requiredIn } from '../common/systems.ts';

@@ -2,9 +2,9 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import * as code from '../../../src/pull-raft/index.ts';
 import { pullRaft as runnable } from '../../../src/replica/protocols/pull-raft.ts';
-import { onServers } from '../server/as-server.ts';
-import { recordDisk } from '../server/disk.ts';
-import { type Server, withoutEntries } from '../server/server.ts';
+import { onServers } from '../common/server/as-server.ts';
+import { recordDisk } from '../common/server/disk.ts';
+import { type Server, withoutEntries } from '../common/server/server.ts';
 
 const disk = recordDisk<code.PullRaftConfig, code.PullRaftState, code.PullRaftDurable>({
   ...runnable,

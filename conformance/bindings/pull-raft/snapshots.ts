@@ -8,7 +8,7 @@ import type {
   PullRaftState,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import { asNames, asNumber, type Plain, type Tla } from '../../runner/index.ts';
+import { asNames, asNumber, type Plain, type Tla } from '../../index.ts';
 import { prefixed } from '../common/actions.ts';
 import { UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';

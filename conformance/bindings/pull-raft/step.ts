@@ -10,12 +10,12 @@ import type {
   RunningMember,
 } from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import type { Binding } from '../../runner/index.ts';
+import type { Binding } from '../../index.ts';
 import { actionTable } from '../common/actions.ts';
 import { MEMBER_CHANGES, plannedByServer, rememberingObserver } from '../common/by-server.ts';
 import { bindingOf, type ModelGroup } from '../common/modules.ts';
+import { observedModel } from '../common/system/model.ts';
 import { invalidInputsOf } from '../common/systems.ts';
-import { observedModel } from '../system/model.ts';
 import { type Code, type PullRaftModule, stepIn } from './binding.ts';
 import { actionOf, type Rule, type Running, requiredSteps, runningProperties } from './running.ts';
 

@@ -10,7 +10,7 @@ import type {
   Reading,
   Role,
 } from '../../../src/pull-raft/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { belowBoundary, type Standing, standing, subset, upTo } from '../common/wide.ts';
 import {
   type Log,

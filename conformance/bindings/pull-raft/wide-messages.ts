@@ -12,7 +12,7 @@ import type {
   PullEntriesResponse,
   Role,
 } from '../../../src/pull-raft/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { belowBoundary, sharedLength, times, upTo } from '../common/wide.ts';
 import type { Member } from './wide-members.ts';
 import {

@@ -10,7 +10,7 @@ import type {
   PullRaftModelConfig,
   PullRaftSnapshot,
 } from '../../../src/pull-raft/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import {
   belowBoundary,
   type Reign,

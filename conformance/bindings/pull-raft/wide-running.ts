@@ -13,7 +13,7 @@ import {
   type RunningMember,
 } from '../../../src/pull-raft/index.ts';
 import type { Review } from '../../../src/pull-raft/sources.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { asNetwork, subset } from '../common/wide.ts';
 import { type Member, memberOf, nearMajority, reportedIndex } from './wide-members.ts';
 import {

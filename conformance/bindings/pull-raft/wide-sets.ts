@@ -5,7 +5,7 @@
 import { sortedSet } from '../../../src/core/collections.ts';
 import { mapOf, none } from '../../../src/core/index.ts';
 import type { reconfig } from '../../../src/pull-raft/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import {
   asNetwork,
   belowBoundary,

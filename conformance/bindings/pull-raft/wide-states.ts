@@ -1,13 +1,6 @@
 /** The generated states of the bindings that have messages. */
-import {
-  assert,
-  at,
-  compare,
-  mapOf,
-  none,
-  type Observed,
-  type System,
-} from '../../../src/core/index.ts';
+
+import { at, compare, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
 import type {
   PullRaftHistory,
   PullRaftMessage,
@@ -23,8 +16,8 @@ import {
   Newer,
   Writable,
 } from '../../../src/pull-raft/index.ts';
-import { Random } from '../../checker/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
+import { drawFrom } from '../common/seeded.ts';
 import { asNetwork, times, withoutOld } from '../common/wide.ts';
 import { entriesIn } from './binding.ts';
 import type { Member } from './wide-members.ts';
@@ -97,18 +90,6 @@ export function isPossible({ processes, network, history }: State<AnyMember>): b
       (s) => hasCommittedSnapshot(s) && hasCommitPoint(s) && !pullsAfterFirstEntry(s),
     ) && !network.some(rollsBackSnapshot)
   );
-}
-
-function drawFrom(seed: number): Draw {
-  const random = Random.forRun(seed, 0);
-  const below = (n: number): number => (n < 2 ? 0 : random.below(n));
-  const pick = <T>(all: readonly T[]): T => {
-    // The items are wrapped, because `undefined` may be one of them.
-    const picked = random.pick(all.map((item) => ({ item })));
-    assert(picked !== undefined, 'pick needs at least one item');
-    return picked.item;
-  };
-  return { below, oneIn: (n) => below(n) === n - 1, pick };
 }
 
 /**

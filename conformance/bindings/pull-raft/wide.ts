@@ -9,7 +9,7 @@ import type {
   RunningMember,
   reconfig,
 } from '../../../src/pull-raft/index.ts';
-import { asNames, type Wide, type WideModel } from '../../runner/index.ts';
+import { asNames, type Wide, type WideModel } from '../../index.ts';
 import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { setOf, times } from '../common/wide.ts';

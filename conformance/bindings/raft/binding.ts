@@ -21,24 +21,22 @@ import type {
   WaitingRead,
 } from '../../../src/raft/index.ts';
 import * as code from '../../../src/raft/index.ts';
-import type { BugScenario } from '../../mutation/index.ts';
 import {
   type Abstraction,
   asNames,
   asNumber,
-  asSets,
   type Binding,
   ofPart,
   type Plain,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
-import { bugStories } from '../common/models.ts';
+import { asSets } from '../common/constants.ts';
 import { bindingOf, type Constants, type ModelGroup, type SpecModule } from '../common/modules.ts';
+import { observedModel } from '../common/system/model.ts';
 import { asked, type Helper, historyOf, networkOf, perProcess } from '../common/systems.ts';
 import { recordSet, scalarFields } from '../common/values.ts';
-import { observedModel } from '../system/model.ts';
 import { type Clocks, elapseStep, withClocks } from './clocks.ts';
 import type { Variable } from './generated.ts';
 
@@ -175,20 +173,6 @@ export function raftVariables(
     committed: ofPart(historyOf, (h) => committed(h.committed)),
     asked: ofPart(historyOf, (h) => asked(h.asked)),
   };
-}
-
-// The models in which a mutant's consequence is shown.
-
-export const bugStory: (name: string) => BugScenario = bugStories('raft', 'Raft');
-
-/** A model of the correct specification. */
-export function modelStory(name: string): BugScenario {
-  return { spec: 'spec/raft/MCRaft.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
-}
-
-/** A model of the correct specification that uses bounds from MCRaftBug.tla. */
-export function boundStory(name: string): BugScenario {
-  return { spec: 'spec/raft/MCRaftBug.tla', config: `spec/raft/models/MCRaft_${name}.cfg` };
 }
 
 /** The file in src/raft that implements an action. */

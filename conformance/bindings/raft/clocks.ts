@@ -14,7 +14,7 @@ import type {
   RaftState,
   RaftStepAction,
 } from '../../../src/raft/index.ts';
-import type { SpecStep, Tla } from '../../runner/index.ts';
+import type { SpecStep, Tla } from '../../index.ts';
 import type { ServerAction, StepOf } from '../common/actions.ts';
 import type { Constants, Rules } from '../common/modules.ts';
 import { once } from '../common/systems.ts';

@@ -1,5 +1,5 @@
 /** The models of RaftExtended.tla, and the runs that its deep models start after. */
-import type { BoundModel } from '../../runner/index.ts';
+import type { BoundModel } from '../../index.ts';
 import type { DeepModel, Run } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { commit, compact, elect, preVoteAndElect, replicate, request } from './deep.ts';

@@ -2,7 +2,7 @@
 import { match } from 'ts-pattern';
 import { none } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
-import type { RequiredStep } from '../../runner/index.ts';
+import type { RequiredStep } from '../../index.ts';
 import {
   type Abstraction,
   asNumber,
@@ -10,7 +10,7 @@ import {
   type Plain,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { prefixed, type ServerAction, type StepOf } from '../common/actions.ts';
 import { UNMATCHED_EVENTS } from '../common/by-server.ts';
 import { once, perProcess, requiredIn } from '../common/systems.ts';

@@ -6,18 +6,11 @@
 import { at, mapOf } from '../../../src/core/index.ts';
 import type { Lease, ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
 import { raftLeaseObserver } from '../../../src/raft/index.ts';
-import type { Abstraction } from '../../runner/index.ts';
-import {
-  asMap,
-  asNames,
-  asNumber,
-  asNumbers,
-  ofPart,
-  type Plain,
-  type Tla,
-} from '../../runner/index.ts';
+import type { Abstraction } from '../../index.ts';
+import { asNames, asNumber, asNumbers, ofPart, type Plain, type Tla } from '../../index.ts';
 import type { ServerAction, StepOf } from '../common/actions.ts';
 import { grouped, specStepOf, specStepWith } from '../common/actions.ts';
+import { asMap } from '../common/constants.ts';
 import { modelsOf } from '../common/models.ts';
 import { networkOf, processesOf } from '../common/systems.ts';
 import type { RaftModule } from './binding.ts';

@@ -2,8 +2,8 @@
  * Bugs in membership changes that implementations of Raft had, or could have, as edits to src/raft.
  */
 import type { Mutant } from '../../mutation/index.ts';
-import { bugStory } from './binding.ts';
 import { singleServerChanges } from './reports.ts';
+import { bugStory } from './stories.ts';
 
 const ACTIONS = 'src/raft/actions.ts';
 const LOG = 'src/raft/log.ts';

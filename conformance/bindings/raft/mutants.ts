@@ -9,14 +9,14 @@ import {
   type RaftAction,
   stepProperties,
 } from '../../../src/raft/index.ts';
+import type { Plain } from '../../index.ts';
 import {
   boundByModels,
   type FaultList,
   type Mutant,
   type Properties,
 } from '../../mutation/index.ts';
-import type { Plain } from '../../runner/index.ts';
-import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
+import { raftBinding, raftConfig } from './binding.ts';
 import { raftCore } from './core.ts';
 import { raftExtended, raftExtendedConfig } from './extended.ts';
 import { raftLease, raftLeaseConfig } from './leases.ts';
@@ -39,6 +39,7 @@ import {
   xraft33,
 } from './reports.ts';
 import { raftStepBinding } from './step.ts';
+import { boundStory, bugStory, modelStory } from './stories.ts';
 
 const ACTIONS = 'src/raft/actions.ts';
 const LOG = 'src/raft/log.ts';

@@ -2,9 +2,9 @@
 import * as code from '../../../src/raft/index.ts';
 import { leaseTimesOf } from '../../../src/raft/leases.ts';
 import { raft as runnable } from '../../../src/replica/protocols/raft.ts';
-import { onServers } from '../server/as-server.ts';
-import { recordDisk } from '../server/disk.ts';
-import { type Server, withoutEntries } from '../server/server.ts';
+import { onServers } from '../common/server/as-server.ts';
+import { recordDisk } from '../common/server/disk.ts';
+import { type Server, withoutEntries } from '../common/server/server.ts';
 
 export const raftServer: Server<
   code.RaftModelConfig,

@@ -23,7 +23,7 @@ import {
   Voters,
 } from '../../../src/raft/index.ts';
 import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
-import type { Binding, Refinement, RequiredStep } from '../../runner/index.ts';
+import type { Binding, Refinement, RequiredStep } from '../../index.ts';
 import { actionTable, type ServerAction, type StepOf } from '../common/actions.ts';
 import {
   MEMBER_CHANGES,
@@ -32,8 +32,8 @@ import {
   requiredByServer,
 } from '../common/by-server.ts';
 import { bindingOf, type ModelGroup, type Rules } from '../common/modules.ts';
+import { observedModel } from '../common/system/model.ts';
 import { invalidInputsOf, once, requiredIn } from '../common/systems.ts';
-import { observedModel } from '../system/model.ts';
 import { type RaftCode, type RaftModule, stepIn } from './binding.ts';
 import { elapseStep, type TimedEvent, withClocks, withTimedEvents } from './clocks.ts';
 

@@ -1,4 +1,4 @@
-import type { DefaultWalks } from '../../runner/index.ts';
+import type { DefaultWalks } from '../../index.ts';
 
 /** The actions of Raft.tla that depose a leader or stop its work. */
 const DISRUPTIONS = [

@@ -13,7 +13,7 @@ import type {
   Term,
   Value,
 } from '../../../src/raft/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { type Reign, reigns, times } from '../common/wide.ts';
 
 /**

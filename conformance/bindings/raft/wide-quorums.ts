@@ -4,7 +4,7 @@
  */
 import { compare } from '../../../src/core/index.ts';
 import type { Configuration } from '../../../src/raft/index.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { shuffled } from './wide-past.ts';
 
 export function isElector({ voters, outgoing = [] }: Configuration, i: string): boolean {

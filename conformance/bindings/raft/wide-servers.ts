@@ -21,7 +21,7 @@ import type {
   WaitingRead,
 } from '../../../src/raft/index.ts';
 import { leaseTimesOf } from '../../../src/raft/leases.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { belowBoundary, upTo } from '../common/wide.ts';
 import {
   between,

@@ -13,7 +13,7 @@ import type {
   ServerMessage,
 } from '../../../src/raft/index.ts';
 import { leaseTimesOf } from '../../../src/raft/leases.ts';
-import type { Draw } from '../../runner/index.ts';
+import type { Draw } from '../../index.ts';
 import { asNetwork, times } from '../common/wide.ts';
 import { messageFor } from './wide-messages.ts';
 import { between, endOf, near, pastOf } from './wide-past.ts';

@@ -5,7 +5,7 @@
 
 import { MAX_ENTRIES } from '../../../src/raft/constants.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
-import type { LongWalks, WideModel } from '../../runner/index.ts';
+import type { LongWalks, WideModel } from '../../index.ts';
 import type { WideModels } from '../common/modules.ts';
 import { varied } from '../common/varied.ts';
 import { setOf, withoutOld } from '../common/wide.ts';

@@ -15,15 +15,15 @@ import {
   asNames,
   asNumber,
   asNumbers,
-  asSets,
   type Binding,
   ofPart,
   type Plain,
   type Refinement,
   type Tla,
   type TlaValue,
-} from '../../runner/index.ts';
+} from '../../index.ts';
 import { sameActions } from '../common/actions.ts';
+import { asSets } from '../common/constants.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { historyOf } from '../common/systems.ts';

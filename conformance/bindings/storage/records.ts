@@ -14,7 +14,8 @@ import {
   recordsOf,
   storedOf,
 } from '../../../src/replica/records.ts';
-import { asNames, asNumber, asSets, type Binding, type Plain } from '../../runner/index.ts';
+import { asNames, asNumber, type Binding, type Plain } from '../../index.ts';
+import { asSets } from '../common/constants.ts';
 
 interface Durable {
   readonly meta: number;

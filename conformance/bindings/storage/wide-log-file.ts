@@ -1,7 +1,7 @@
 /** The property-based tests of the log file, and their generated states. */
 
 import type { logFile } from '../../../src/storage/index.ts';
-import type { Draw, Wide, WideModel } from '../../runner/index.ts';
+import type { Draw, Wide, WideModel } from '../../index.ts';
 import { varied } from '../common/varied.ts';
 import { times, upTo } from '../common/wide.ts';
 import { logFileConfig } from './binding.ts';

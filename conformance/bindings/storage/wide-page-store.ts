@@ -1,7 +1,7 @@
 /** The property-based tests of the page store, and their generated states. */
 
 import type { pageStore } from '../../../src/storage/index.ts';
-import type { Draw, Wide, WideModel } from '../../runner/index.ts';
+import type { Draw, Wide, WideModel } from '../../index.ts';
 import { STEPS } from '../common/varied.ts';
 import { upTo } from '../common/wide.ts';
 import { pageStoreConfig } from './binding.ts';

@@ -2,7 +2,7 @@
 
 import { insert, mapOf } from '../../../src/core/index.ts';
 import type { raftOnDisk } from '../../../src/storage/index.ts';
-import type { Draw, Wide, WideModel } from '../../runner/index.ts';
+import type { Draw, Wide, WideModel } from '../../index.ts';
 import { varied } from '../common/varied.ts';
 import { belowBoundary, setOf, subset, times } from '../common/wide.ts';
 import { raftOnDiskConfig } from './binding.ts';

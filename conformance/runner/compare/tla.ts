@@ -250,28 +250,6 @@ export function asNumbers(x: Plain): readonly number[] {
   return list(x).map((e) => (typeof e === 'number' ? e : wrong('a set of numbers', e)));
 }
 
-/** Reads a constant as a set of sets of names. */
-export function asSets(x: Plain): readonly (readonly string[])[] {
-  return list(x).map(asNames);
-}
-
-/** Reads a constant as a function. A sequence becomes a map with keys from 1. */
-export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
-  const entries: readonly (readonly [Plain, Plain])[] =
-    x instanceof Map ? [...x] : list(x).map((v, i) => [i + 1, v] as const);
-  return new Map(
-    entries.map(
-      ([k, v]) =>
-        [
-          typeof k === 'string' || typeof k === 'number'
-            ? k
-            : wrong('a function of names or numbers', k),
-          v,
-        ] as const,
-    ),
-  );
-}
-
 /**
  * Reads a constant as a number.
  * @example
@@ -280,11 +258,6 @@ export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
  */
 export function asNumber(x: Plain): number {
   return typeof x === 'number' ? x : wrong('a number', x);
-}
-
-/** Reads a constant as a set of functions or records. */
-export function asMaps(x: Plain): readonly ReadonlyMap<string | number, Plain>[] {
-  return list(x).map(asMap);
 }
 
 /** Reads a constant as a model value or string. */

@@ -26,7 +26,7 @@ export function addressOf(message: unknown): string | undefined {
   return isObject(message) && message.to !== undefined ? String(message.to) : undefined;
 }
 
-/** A `history` with these messages, for a generated state. */
+/** The `network` of a generated state, if the kind of network is `history`. */
 export function historyOf(messages: readonly unknown[]): InFlight {
   const network = new Network('history');
   return network.with(

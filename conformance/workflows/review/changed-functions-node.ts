@@ -49,7 +49,7 @@ export function changedFunctions(
 /** Edits the compiled modules of both versions. Threads that start later load the edited ones. */
 export function compareCalls(before: Version, after: Version, functions: readonly Name[]): void {
   if (functions.length > 0) shareUnchanged(before, after, functions);
-  const comparer = JSON.stringify(moduleAddress(new URL('./engine.ts', import.meta.url)));
+  const comparer = JSON.stringify(moduleAddress(new URL('./calls.ts', import.meta.url)));
 
   for (const [key, { file, name }] of new Map(functions.map((one) => [keyOf(one), one]))) {
     const oldFile = compiledFile(before, file);

@@ -8,7 +8,7 @@ import type { ReviewedProject } from './request.ts';
 import { ENGINE_PACKAGE } from './snapshot-node.ts';
 
 /** The file of bindings in Lockstep's repository. */
-export const BUILT_IN_ENTRY = 'conformance/bindings/index.ts';
+export const BUILT_IN_ENTRY = 'conformance/bindings/all.ts';
 
 export async function reviewedProject(root: string, entry: string): Promise<ReviewedProject> {
   if (isBuiltIn(root, entry)) return { ...(await import('./built-in.ts')).settings, entry };

@@ -235,7 +235,7 @@ function writeEngine(folder: string): void {
   const parts = [...packageOf().parts].map(([path, source], i) => ({
     path,
     file: `./${i}.js`,
-    text: reexportOf(new URL(`../../../${source}`, import.meta.url)),
+    text: reexportOf(source),
   }));
   const exports = Object.fromEntries(parts.map(({ path, file }) => [path, file]));
   writeText(
@@ -245,7 +245,8 @@ function writeEngine(folder: string): void {
   for (const { file, text } of parts) writeText(join(folder, file), text);
 }
 
-/** Returns the source of a module that re-exports a module of the engine. */
-export function reexportOf(source: URL): string {
+/** Returns the source of a module that re-exports an entry point of the running engine. */
+export function reexportOf(path: string): string {
+  const source = new URL(`../../../${path}`, import.meta.url);
   return `export * from ${JSON.stringify(moduleAddress(source))};\n`;
 }

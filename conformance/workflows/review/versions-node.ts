@@ -34,8 +34,6 @@ export interface Version extends ReviewedProject {
    * For each module, the path that each of its specifiers names. Installed packages are left out.
    */
   readonly imports: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** The modules of the engine that the bindings import. The running engine replaces them. */
-  readonly engine: ReadonlySet<string>;
 }
 
 /** A version whose bindings are loaded. */
@@ -60,6 +58,9 @@ export interface Both<V> {
   readonly hasSameModels: boolean;
 }
 
+/** The only module of the engine that Lockstep's own bindings import. */
+const BINDING_ENTRY = 'conformance/index.ts';
+
 /** Reads the modules of a version. The entry must exist. */
 export function readVersion(snapshot: Snapshot, project: ReviewedProject): Version {
   const { entry, home, containsEngine } = project;
@@ -69,7 +70,7 @@ export function readVersion(snapshot: Snapshot, project: ReviewedProject): Versi
   const locate = (name: string, from: string): readonly (readonly [string, string])[] => {
     // The snapshot need not contain the engine.
     const beside = posix.join(posix.dirname(from), name);
-    if (containsEngine && name.startsWith('.') && isOfEngine(beside)) return [[name, beside]];
+    if (containsEngine && name.startsWith('.') && beside === BINDING_ENTRY) return [[name, beside]];
     const found =
       name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);
@@ -78,7 +79,6 @@ export function readVersion(snapshot: Snapshot, project: ReviewedProject): Versi
   snapshot.adopt(realpathSync(join(root, entry)));
   const texts = new Map<string, string>();
   const imports = new Map<string, ReadonlyMap<string, string>>();
-  const engine = new Set<string>();
   const paths = new Set([entry]);
   for (const path of paths) {
     const text = read(path);
@@ -86,21 +86,13 @@ export function readVersion(snapshot: Snapshot, project: ReviewedProject): Versi
     texts.set(path, text);
     imports.set(path, imported);
     for (const file of imported.values())
-      (containsEngine && isOfEngine(file) ? engine : paths).add(file);
+      if (!containsEngine || file !== BINDING_ENTRY) paths.add(file);
   }
-  return { ...project, snapshot, texts, imports, engine };
-}
-
-/**
- * Whether a module is part of the engine. Lockstep's own bindings import it by path, while other
- * projects import the package.
- */
-function isOfEngine(path: string): boolean {
-  return /^conformance\/(?!bindings\/)/.test(path);
+  return { ...project, snapshot, texts, imports };
 }
 
 /** Returns the specifiers that a module imports at run time, so `import type` is skipped. */
-export function importedBy(text: string): readonly string[] {
+function importedBy(text: string): readonly string[] {
   const named = text.matchAll(
     /^\s*(?:import|export)\s(?!type\b)(?:[^;'"]*?\sfrom\s*)?['"]([^'"]+)['"]|\b(?:import|require)\(\s*['"]([^'"]+)['"]\s*\)/gm,
   );
@@ -126,7 +118,7 @@ export function compiledFile({ snapshot }: Version, path: string): string {
 
 /**
  * Prepares the modules of a version for Node. A user's modules run in the snapshot as they are.
- * Lockstep's own modules are copied, with a stand-in for the engine.
+ * Lockstep's own modules are copied, and get the entry point of the running engine.
  * @param compile undefined keeps the TypeScript, so that mutants can be made from it
  * @returns the folder that corresponds to the root of the repository, and the URL of the entry
  *   module
@@ -135,7 +127,7 @@ export function loadable(
   version: Version,
   compile?: Compile,
 ): { readonly folder: string; readonly url: string } {
-  const { snapshot, texts, engine, entry, containsEngine } = version;
+  const { snapshot, texts, entry, containsEngine } = version;
   if (!containsEngine)
     return { folder: snapshot.root, url: pathToFileURL(join(snapshot.root, entry)).href };
   const folder = join(snapshot.root, compile === undefined ? '.review-sources' : COMPILED);
@@ -145,8 +137,7 @@ export function loadable(
     const isCompiled = compile !== undefined && TYPED.test(path);
     writeText(fileOf(path), isCompiled ? compile(path, text) : text);
   }
-  for (const path of engine)
-    writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
+  writeText(fileOf(BINDING_ENTRY), reexportOf(BINDING_ENTRY));
   return { folder, url: pathToFileURL(fileOf(entry)).href };
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { onServers } from '../../../../conformance/bindings/common/server/as-server.ts';
 import { deepPaxosBinding } from '../../../../conformance/bindings/paxos/extended.ts';
 import { paxosWide } from '../../../../conformance/bindings/paxos/wide.ts';
-import { onServers } from '../../../../conformance/bindings/server/as-server.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { decode, decodeDurable, majorities, paxos } from '../../../../src/paxos/index.ts';
 

@@ -69,7 +69,7 @@ describe('an edit of Paxos', () => {
     expect(out).toMatch(/^Changed +Phase2a, ReceivePromise$.*^REFUTED/ms);
   });
 
-  test('that mends a helper in another module is a change, also with only Paxos loaded', async () => {
+  test('that mends a helper in another module is a change', async () => {
     const helper = 'src/paxos/messages.ts';
     const right = "'1a', bal: b";
     const wrong = "'1a', bal: b > 100 ? 0 : b";

@@ -1,10 +1,10 @@
 /** A fault that only a server's circumstances reveal is found, and its circumstance is named. */
 import { describe, expect, test } from 'vitest';
-import { raftServer } from '../../../../conformance/bindings/raft/server.ts';
-import { asServer } from '../../../../conformance/bindings/server/as-server.ts';
-import type { Server } from '../../../../conformance/bindings/server/server.ts';
-import { append, items, kept, type List } from '../../../../src/core/index.ts';
-import * as raft from '../../../../src/raft/index.ts';
+import { asServer } from '../../../../../conformance/bindings/common/server/as-server.ts';
+import type { Server } from '../../../../../conformance/bindings/common/server/server.ts';
+import { raftServer } from '../../../../../conformance/bindings/raft/server.ts';
+import { append, items, kept, type List } from '../../../../../src/core/index.ts';
+import * as raft from '../../../../../src/raft/index.ts';
 
 const servers = ['b', '10', '9'];
 const config: raft.RaftModelConfig = {

@@ -1,5 +1,5 @@
 /** Compares plain data by what JSON would keep of it. */
-import { asRecord } from '../../../src/core/assert.ts';
+import { asRecord } from '../../../../src/core/assert.ts';
 
 /**
  * The path to the first place where two values differ, such as `.state.log[3]`, or undefined if

@@ -15,10 +15,10 @@ import {
   type System,
   type Tagged,
   unreachable,
-} from '../../../src/core/index.ts';
-import { inFlight, initial, observed, perform, restarted } from '../../../src/system/index.ts';
-import { stepWithinBounds } from '../../../src/system/lift.ts';
-import { afterStep } from '../../../src/system/network.ts';
+} from '../../../../src/core/index.ts';
+import { inFlight, initial, observed, perform, restarted } from '../../../../src/system/index.ts';
+import { stepWithinBounds } from '../../../../src/system/lift.ts';
+import { afterStep } from '../../../../src/system/network.ts';
 import { Distinct } from './distinct.ts';
 import { Memory } from './remember.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { firstDifference } from '../../../../conformance/bindings/server/same-data.ts';
-import { append } from '../../../../src/core/index.ts';
+import { firstDifference } from '../../../../../conformance/bindings/common/server/same-data.ts';
+import { append } from '../../../../../src/core/index.ts';
 
 const sortedText = (x: unknown): string =>
   JSON.stringify(x, (_, value) =>

@@ -1,6 +1,6 @@
 /** Describes how the servers of a protocol differ from its models. */
-import { asGiven } from '../../../src/core/assert.ts';
-import type { Reader } from '../../../src/core/index.ts';
+import { asGiven } from '../../../../src/core/assert.ts';
+import type { Reader } from '../../../../src/core/index.ts';
 import type { Disk } from './disk.ts';
 
 export interface Server<C, S, M, D> {

@@ -3,8 +3,8 @@
  * function again after a step or a batch of steps, and writes the difference. So a cache between
  * two calls must never make a result stale, nor change an earlier one.
  */
-import { asRecord } from '../../../src/core/assert.ts';
-import { changedPlaces, items, type List, same } from '../../../src/core/index.ts';
+import { asRecord } from '../../../../src/core/assert.ts';
+import { changedPlaces, items, type List, same } from '../../../../src/core/index.ts';
 import type { Run } from './disk.ts';
 import { isList, lengthened, PREFIXES } from './long-logs.ts';
 import { firstDifference } from './same-data.ts';

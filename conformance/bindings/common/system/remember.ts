@@ -8,7 +8,7 @@ import {
   type Step,
   type System,
   type Tagged,
-} from '../../../src/core/index.ts';
+} from '../../../../src/core/index.ts';
 import { Distinct, HASH_MASK, scrambled } from './distinct.ts';
 
 /**

@@ -24,16 +24,16 @@
  * A failure is an exception, which the runner reports like one of the code, with a path to it. A
  * search caches the steps of each process, so all this adds little to its time.
  *
- * Tests: test/conformance/bindings/server/as-server.test.ts.
+ * Tests: test/conformance/bindings/common/server/as-server.test.ts.
  */
-import { asGiven, propertiesOf } from '../../../src/core/assert.ts';
+import { asGiven, propertiesOf } from '../../../../src/core/assert.ts';
 import {
   kept,
   type Outcome,
   type Protocol,
   type Step,
   type Tagged,
-} from '../../../src/core/index.ts';
+} from '../../../../src/core/index.ts';
 import { Codecs } from './codecs.ts';
 import { firstDifference } from './same-data.ts';
 import type { Server } from './server.ts';

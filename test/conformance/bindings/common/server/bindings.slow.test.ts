@@ -1,24 +1,24 @@
 /** The bindings that `conform` runs use the code as servers do, and with their settings. */
 
 import { expect, test, vi } from 'vitest';
-import { bindings } from '../../../../conformance/bindings/index.ts';
-import { extendedConfig } from '../../../../conformance/bindings/multi-paxos/extended.ts';
-import { pullRaftMembersConfig } from '../../../../conformance/bindings/pull-raft/members.ts';
-import { raftConfig } from '../../../../conformance/bindings/raft/binding.ts';
-import { KeptProgram } from '../../../../conformance/checker/index.ts';
-import { constantReader } from '../../../../conformance/runner/compare/tla.ts';
-import { titleOf } from '../../../../conformance/runner/index.ts';
+import { bindings } from '../../../../../conformance/bindings/index.ts';
+import { extendedConfig } from '../../../../../conformance/bindings/multi-paxos/extended.ts';
+import { pullRaftMembersConfig } from '../../../../../conformance/bindings/pull-raft/members.ts';
+import { raftConfig } from '../../../../../conformance/bindings/raft/binding.ts';
+import { KeptProgram } from '../../../../../conformance/checker/index.ts';
+import { constantReader } from '../../../../../conformance/runner/compare/tla.ts';
+import { titleOf } from '../../../../../conformance/runner/index.ts';
 import {
   loadWide,
   packageRoot,
   pathsOf,
   wideModelsOf,
-} from '../../../../conformance/runner/index-node.ts';
-import { codeOf } from '../../../../conformance/runner/kinds.ts';
-import { builtInProject } from '../../../../conformance/runner/project/project.ts';
-import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
-import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
-import { raft } from '../../../../src/replica/protocols/raft.ts';
+} from '../../../../../conformance/runner/index-node.ts';
+import { codeOf } from '../../../../../conformance/runner/kinds.ts';
+import { builtInProject } from '../../../../../conformance/runner/project/project.ts';
+import { multiPaxos } from '../../../../../src/replica/protocols/multi-paxos.ts';
+import { pullRaft } from '../../../../../src/replica/protocols/pull-raft.ts';
+import { raft } from '../../../../../src/replica/protocols/raft.ts';
 
 const root = packageRoot();
 const project = builtInProject(bindings);

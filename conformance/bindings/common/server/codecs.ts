@@ -1,5 +1,5 @@
 /** Passes messages and durable state through a server's encoders and decoders. */
-import { kept } from '../../../src/core/index.ts';
+import { kept } from '../../../../src/core/index.ts';
 import type { Disk, Run } from './disk.ts';
 import { firstDifference } from './same-data.ts';
 import type { Server } from './server.ts';

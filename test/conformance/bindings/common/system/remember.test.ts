@@ -1,17 +1,17 @@
 /** The memoised model of a system takes exactly the same steps as the plain `perform`. */
 import { describe, expect, it } from 'vitest';
-import { rememberingModel } from '../../../../conformance/bindings/system/model.ts';
-import { Random } from '../../../../conformance/checker/index.ts';
-import { client } from '../../../../src/client/index.ts';
-import type { Assembly, System, Tagged } from '../../../../src/core/index.ts';
-import { paxos } from '../../../../src/paxos/index.ts';
-import { raft } from '../../../../src/raft/index.ts';
-import { initial, perform } from '../../../../src/system/index.ts';
-import { config as clientConfig } from '../../../src/client/models.ts';
-import { deepFreeze } from '../../../src/freeze.ts';
-import { config as paxosConfig } from '../../../src/paxos/models.ts';
-import { config as raftConfig } from '../../../src/raft/models.ts';
-import { type ToyAction, toy } from '../../../src/system/toy.ts';
+import { rememberingModel } from '../../../../../conformance/bindings/common/system/model.ts';
+import { Random } from '../../../../../conformance/checker/index.ts';
+import { client } from '../../../../../src/client/index.ts';
+import type { Assembly, System, Tagged } from '../../../../../src/core/index.ts';
+import { paxos } from '../../../../../src/paxos/index.ts';
+import { raft } from '../../../../../src/raft/index.ts';
+import { initial, perform } from '../../../../../src/system/index.ts';
+import { config as clientConfig } from '../../../../src/client/models.ts';
+import { deepFreeze } from '../../../../src/freeze.ts';
+import { config as paxosConfig } from '../../../../src/paxos/models.ts';
+import { config as raftConfig } from '../../../../src/raft/models.ts';
+import { type ToyAction, toy } from '../../../../src/system/toy.ts';
 
 /** Walks randomly and compares all steps of each state. Returns the number of steps compared. */
 function compare<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged>(

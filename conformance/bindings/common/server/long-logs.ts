@@ -3,8 +3,8 @@
  * that is where caches go wrong. Few generated states have such a log, and hardly any of their
  * steps overwrite an entry. So a run's changes to a log are made again behind a prefix.
  */
-import { asRecord, propertiesOf } from '../../../src/core/assert.ts';
-import { items, type List, spliced } from '../../../src/core/index.ts';
+import { asRecord, propertiesOf } from '../../../../src/core/assert.ts';
+import { items, type List, spliced } from '../../../../src/core/index.ts';
 
 /** Behind the first prefix, a short log stays in one chunk. Behind the second, it completes one. */
 export const PREFIXES: readonly number[] = [70, 95];

@@ -1,5 +1,5 @@
 /** Interns plain data, so that equal values are represented by one entry. */
-import { asRecord } from '../../../src/core/assert.ts';
+import { asRecord } from '../../../../src/core/assert.ts';
 
 /** Hashes have 30 bits, because V8 looks up small integers fastest. */
 export const HASH_MASK: number = 2 ** 30 - 1;

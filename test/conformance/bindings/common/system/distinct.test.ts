@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Distinct } from '../../../../conformance/bindings/system/distinct.ts';
+import { Distinct } from '../../../../../conformance/bindings/common/system/distinct.ts';
 
 /** Each call makes new objects. Many of these values have the same hash, or the same JSON. */
 function values(): readonly unknown[] {

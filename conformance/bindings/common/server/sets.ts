@@ -4,8 +4,8 @@
  *
  * Every list in an input counts as a set, so a new input is covered without an edit here.
  */
-import { asGiven, asRecord } from '../../../src/core/assert.ts';
-import { kept } from '../../../src/core/index.ts';
+import { asGiven, asRecord } from '../../../../src/core/assert.ts';
+import { kept } from '../../../../src/core/index.ts';
 
 /**
  * The fields of an input that are left alone. A state machine is a sequence, and the sets in a

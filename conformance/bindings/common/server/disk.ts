@@ -1,6 +1,6 @@
 /** What a server reads from its disk after it has written its states there. */
-import { kept } from '../../../src/core/index.ts';
-import type { Runnable, Stored } from '../../../src/replica/contract/runnable.ts';
+import { kept } from '../../../../src/core/index.ts';
+import type { Runnable, Stored } from '../../../../src/replica/contract/runnable.ts';
 import {
   type Change,
   difference,
@@ -8,7 +8,7 @@ import {
   type Records,
   recordsOf,
   storedOf,
-} from '../../../src/replica/records.ts';
+} from '../../../../src/replica/records.ts';
 
 /** The states of one process, oldest first. */
 export type Run<S> = readonly [S, ...S[]];
