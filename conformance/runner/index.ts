@@ -11,7 +11,6 @@ export {
   isFields,
   isList,
   type Json,
-  ownFields,
   type ResultWatcher,
   type Setting,
 } from './adapters/contract/contract.ts';
