@@ -20,15 +20,15 @@ export {
 } from './collections.ts';
 export {
   andThen,
-  type Course,
-  inTurn,
+  type Handler,
+  sequence,
   type Taken,
   take,
   takeAll,
   unlessIdle,
   unlessRefused,
   when,
-} from './course.ts';
+} from './handler.ts';
 export { castDraft, type Draft, produce } from './immer.ts';
 export { append, changedPlaces, finder, items, type List, replaced, spliced } from './list.ts';
 export { moveOf, received } from './move.ts';

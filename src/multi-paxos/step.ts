@@ -1,9 +1,9 @@
 import { match } from 'ts-pattern';
 import {
   andThen,
-  type Course as CourseOf,
-  inTurn,
+  type Handler as HandlerOf,
   none,
+  sequence,
   type Taken as TakenBy,
   type TypeTest,
   take as takeAction,
@@ -58,7 +58,7 @@ export type MultiPaxosStepAction =
  */
 export type Taken = TakenBy<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
 
-type Actions = CourseOf<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
+type Actions = HandlerOf<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
 
 const nothing: Actions = (run) => run;
 
@@ -79,7 +79,7 @@ function advance(c: MultiPaxosConfig, i: string): Actions {
   const commit = when((s) => s.acks.length > 0, take(c, i, { type: 'Commit' }));
   const announce = take(c, i, { type: 'Heartbeat' });
   const answer = when((s) => s.reading.batch.length > 0, take(c, i, { type: 'AnswerReads' }));
-  return inTurn(andThen(lead, announce), andThen(commit, announce), answer);
+  return sequence(andThen(lead, announce), andThen(commit, announce), answer);
 }
 
 function takeAndAdvance(c: MultiPaxosConfig, i: string, input: MultiPaxosInput): Actions {
@@ -174,10 +174,10 @@ function handle(
   const handled = takeAndAdvance(c, i, delivery(m));
   if (!asksForSlots(m)) return handled;
   const sendSnapshot = take(c, i, { type: 'SendSnapshot', m });
-  if (m.type === '1a') return inTurn(sendSnapshot, handled);
+  if (m.type === '1a') return sequence(sendSnapshot, handled);
   return m.missing === 0
     ? handled
-    : inTurn(sendSnapshot, take(c, i, { type: 'SendRetained', m }), handled);
+    : sequence(sendSnapshot, take(c, i, { type: 'SendRetained', m }), handled);
 }
 
 function receive(
@@ -200,7 +200,7 @@ function receive(
     i,
     (s) => m.type === '1a' && before.phase === 'lead' && !isVoter(c, s, sender(c, m) ?? ''),
   );
-  return inTurn(noteRejection(c, i, m), andThen(handle(c, i, before, m), regainLead));
+  return sequence(noteRejection(c, i, m), andThen(handle(c, i, before, m), regainLead));
 }
 
 function requestReadIndexes(c: MultiPaxosConfig, i: string): Actions {
@@ -213,8 +213,8 @@ function requestReadIndexes(c: MultiPaxosConfig, i: string): Actions {
  */
 function read(c: MultiPaxosConfig, i: string, r: string): Actions {
   const confirm = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : nothing;
-  const asLeader = andThen(take(c, i, { type: 'ClientRead', r }), inTurn(confirm, advance(c, i)));
-  return inTurn(
+  const asLeader = andThen(take(c, i, { type: 'ClientRead', r }), sequence(confirm, advance(c, i)));
+  return sequence(
     asLeader,
     andThen(take(c, i, { type: 'FollowerRead', r }), requestReadIndexes(c, i)),
   );
@@ -244,7 +244,7 @@ function actionsForEvent(
     .when(is('Receive'), ({ m }) => receive(c, i, s, m))
     .when(is('ElectionTimeout'), () => startBallotIf(c, i, () => mayRunForElection(c, i, s)))
     .when(is('HeartbeatTimeout'), () =>
-      inTurn(
+      sequence(
         take(c, i, { type: 'StartReadRound' }),
         take(c, i, { type: 'Resend' }),
         take(c, i, { type: 'Heartbeat' }),
@@ -276,7 +276,7 @@ function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
   const j = Newest(c, s).voters.find((name) => s.reading.current?.includes(name));
   return j === undefined
     ? nothing
-    : inTurn(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
+    : sequence(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
 }
 
 /** Takes the actions that a membership change needs next, until none is enabled. */

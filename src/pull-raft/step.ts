@@ -22,13 +22,13 @@ import { match } from 'ts-pattern';
 import { sortedSet } from '../core/collections.ts';
 import {
   andThen,
-  type Course as CourseOf,
   compare,
+  type Handler as HandlerOf,
   insert,
-  inTurn,
   none,
   type Outcome,
   type Protocol,
+  sequence,
   type Taken as TakenBy,
   type TypeTest,
   take as takeIfEnabled,
@@ -112,9 +112,9 @@ export type PullRaftStepAction =
 export type Taken = TakenBy<RunningMember, PullRaftMessage, PullRaftInput>;
 
 /** A part of an event's handling, which may take further actions. */
-type Course = CourseOf<RunningMember, PullRaftMessage, PullRaftInput>;
+type Handler = HandlerOf<RunningMember, PullRaftMessage, PullRaftInput>;
 
-const ignore: Course = (run) => run;
+const ignore: Handler = (run) => run;
 
 /**
  * Carries the result of an action over to a running server. The server forgets the primary when its
@@ -141,22 +141,22 @@ function running(
  * Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when`
  * to skip hopeless attempts.
  */
-function take(c: PullRaftConfig, i: string, input: PullRaftInput): Course {
+function take(c: PullRaftConfig, i: string, input: PullRaftInput): Handler {
   return takeIfEnabled((s) => running(s, protocol.step(c, i, s, input)), input);
 }
 
 /** Sends a heartbeat to every other member. */
-function heartbeats(c: PullRaftConfig, i: string): Course {
-  return inTurn(...(c.members ?? c.servers).map((j) => take(c, i, { type: 'Heartbeat', j })));
+function heartbeats(c: PullRaftConfig, i: string): Handler {
+  return sequence(...(c.members ?? c.servers).map((j) => take(c, i, { type: 'Heartbeat', j })));
 }
 
 /** Answers a query now. */
-function sendEntries(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
+function sendEntries(c: PullRaftConfig, i: string, m: PullEntriesRequest): Handler {
   return take(c, i, { type: 'HandlePullEntriesRequest', m });
 }
 
 /** Reports the known positions to the sync source. */
-function report(c: PullRaftConfig, i: string): Course {
+function report(c: PullRaftConfig, i: string): Handler {
   return when((s) => s.syncSource !== undefined, take(c, i, { type: 'UpdatePosition' }));
 }
 
@@ -176,12 +176,12 @@ function mayWait(c: PullRaftConfig, s: RunningMember, m: PullEntriesRequest): bo
 }
 
 /** Answers the waiting queries, except those for which `stays` is true. */
-function answerWaiting(c: PullRaftConfig, i: string, stays: typeof isUpToDate): Course {
+function answerWaiting(c: PullRaftConfig, i: string, stays: typeof isUpToDate): Handler {
   return (run) => {
     const due = run.state.waiting.filter((m) => !stays(run.state, m));
     if (due.length === 0) return run;
     const waiting = run.state.waiting.filter((m) => !due.includes(m));
-    return inTurn(...due.map((m) => sendEntries(c, i, m)))({
+    return sequence(...due.map((m) => sendEntries(c, i, m)))({
       ...run,
       state: { ...run.state, waiting },
     });
@@ -215,11 +215,11 @@ export function mayCommit(
  * Takes the actions that the last change may have enabled, because no later event would trigger
  * them.
  */
-function settle(c: PullRaftConfig, i: string): Course {
+function settle(c: PullRaftConfig, i: string): Handler {
   const lead = andThen(take(c, i, { type: 'BecomePrimary' }), (run) =>
-    inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i))(run),
+    sequence(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i))(run),
   );
-  return inTurn(
+  return sequence(
     when((s) => s.state === 'DryRunCandidate', take(c, i, { type: 'BecomeCandidate' })),
     when((s) => s.state === 'Candidate', lead),
     when(
@@ -234,12 +234,12 @@ function settle(c: PullRaftConfig, i: string): Course {
 /**
  * Asks the sync source for entries. It continues the query if the logs have already been compared.
  */
-function pull(c: PullRaftConfig, i: string): Course {
+function pull(c: PullRaftConfig, i: string): Handler {
   return (run) => take(c, i, { type: run.state.cursor === -1 ? 'PullEntries' : 'GetMore' })(run);
 }
 
 /** Answers a query, or lets it wait for new entries. */
-function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Course {
+function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Handler {
   return (run) => {
     const { state } = run;
     if (!mayWait(c, state, m)) return sendEntries(c, i, m)(run);
@@ -252,7 +252,7 @@ function answerQuery(c: PullRaftConfig, i: string, m: PullEntriesRequest): Cours
 }
 
 /** Chooses j as the sync source, and sends it a first query. */
-function follow(c: PullRaftConfig, i: string, j: string): Course {
+function follow(c: PullRaftConfig, i: string, j: string): Handler {
   return andThen(take(c, i, { type: 'ChooseSyncSource', j }), take(c, i, { type: 'PullEntries' }));
 }
 
@@ -261,13 +261,13 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
  * for more. Otherwise it rolls back or leaves the source, and starts a new query if the source is
  * the current primary or is ahead.
  */
-function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
+function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Handler {
   return (run) => {
     const { log, currentTerm } = run.state;
     const taken = take(c, i, { type: 'HandlePullEntriesResponse', m })(run);
     if (taken !== run) {
       const getMore = take(c, i, { type: 'GetMore' });
-      return inTurn(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
+      return sequence(taken.state.log === log ? ignore : report(c, i), getMore)(taken);
     }
     const isAhead = sourcesOf(c) !== undefined && Newer(m.position, LastPosition(run.state));
     const again = isAhead || (m.primary && m.term === currentTerm) ? follow(c, i, m.from) : ignore;
@@ -278,8 +278,8 @@ function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): C
 }
 
 /** Installs a snapshot, reports the new position, and asks for the entries that follow. */
-function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
-  const resume = inTurn(
+function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): Handler {
+  const resume = sequence(
     take(c, i, { type: 'UpdatePosition' }),
     take(c, i, { type: 'PullEntries' }),
   );
@@ -290,7 +290,7 @@ function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
  * Handles a response. If its sender is a better source, the server switches first, and reports so
  * that the new chain knows of it.
  */
-function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
+function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): Handler {
   const use = m.snapshot === undefined ? receiveEntries(c, i, m) : installSnapshot(c, i, m);
   return (run) => {
     if (!shouldSwitch(c, i, run.state, m)) return use(run);
@@ -300,13 +300,13 @@ function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): 
     const introduce = when((s) => s.log === log && s.snapshot === snapshot, report(c, i));
     return andThen(
       take(c, i, { type: 'ChooseSyncSource', j: m.from }),
-      inTurn(begin, introduce),
+      sequence(begin, introduce),
     )(run);
   };
 }
 
 /** Merges a report of positions, and forwards it to the sync source if it contains anything new. */
-function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Course {
+function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): Handler {
   return (run) => {
     const after = take(c, i, { type: 'HandleUpdatePositionRequest', m })(run);
     return after.state.lastPosition === run.state.lastPosition ? after : report(c, i)(after);
@@ -319,9 +319,9 @@ function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): 
  * prefers. A server whose log has diverged from the primary's could wait forever for more entries,
  * so it compares the logs again.
  */
-function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
+function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Handler {
   const giveUp = when((s) => s.state !== 'Secondary', take(c, i, { type: 'ReturnToSecondary', m }));
-  const answer = inTurn(take(c, i, { type: 'HandleHeartbeatRequest', m }), giveUp);
+  const answer = sequence(take(c, i, { type: 'HandleHeartbeatRequest', m }), giveUp);
   return andThen(answer, (run) => {
     const { state } = run;
     if (m.term !== state.currentTerm) return run;
@@ -332,13 +332,13 @@ function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Co
       state: afterHeartbeat(c, isKnown ? state : { ...state, primary: m.from }),
     };
     const choose = isKnown && keepsSource(c, i, state) ? ignore : follow(c, i, m.from);
-    return inTurn(choose, isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
+    return sequence(choose, isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
   });
 }
 
 /** Handles a message after the server has adopted its term. */
-function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
-  const settled = (course: Course): Course => andThen(course, settle(c, i));
+function handle(c: PullRaftConfig, i: string, message: MemberMessage): Handler {
+  const settled = (handler: Handler): Handler => andThen(handler, settle(c, i));
   return match(message)
     .with({ type: 'PullEntriesRequest' }, (m) => settled(answerQuery(c, i, m)))
     .with({ type: 'PullEntriesResponse' }, (m) => settled(receiveResponse(c, i, m)))
@@ -349,7 +349,7 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
       { type: 'RequestVoteRequest' },
       { type: 'RequestVoteResponse' },
       { type: 'StepUpRequest' },
-      (m) => settled(inTurn(...inputs(m).map((input) => take(c, i, input)))),
+      (m) => settled(sequence(...inputs(m).map((input) => take(c, i, input)))),
     )
     .with({ type: 'ConfigRequest' }, (m) => receiveConfig(c, i, m))
     .with({ type: 'ConfigResponse' }, (m) =>
@@ -362,22 +362,22 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
  * Adopts the term of a message and then handles it. A message from an unknown server, or for
  * another server, is dropped.
  */
-function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
+function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Handler {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
   const updateTerm = when(
     (s) => m.term > s.currentTerm,
     take(c, i, { type: 'UpdateTerm', t: m.term }),
   );
-  return inTurn(updateTerm, handle(c, i, m));
+  return sequence(updateTerm, handle(c, i, m));
 }
 
 /**
  * Queues a read. A primary that is the only voter answers immediately, because it needs no
  * confirmation.
  */
-function read(c: PullRaftConfig, i: string, r: string): Course {
+function read(c: PullRaftConfig, i: string, r: string): Handler {
   const alone = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : ignore;
-  return andThen(take(c, i, { type: 'ClientRead', r }), inTurn(alone, settle(c, i)));
+  return andThen(take(c, i, { type: 'ClientRead', r }), sequence(alone, settle(c, i)));
 }
 
 /**
@@ -385,13 +385,13 @@ function read(c: PullRaftConfig, i: string, r: string): Course {
  * the server also queries its candidates. Only a sync source can be queried, so it chooses each
  * candidate in turn, and then its source again.
  */
-function queryAgain(c: PullRaftConfig, i: string): Course {
+function queryAgain(c: PullRaftConfig, i: string): Handler {
   return (run) => {
     const { state, candidates } = afterTimeout(c, i, run.state);
-    const probes = inTurn(...candidates.map((j) => follow(c, i, j)));
+    const probes = sequence(...candidates.map((j) => follow(c, i, j)));
     if (state.syncSource === undefined) return probes({ ...run, state });
     const back = take(c, i, { type: 'ChooseSyncSource', j: state.syncSource });
-    return inTurn(andThen(probes, back), pull(c, i))({ ...run, state });
+    return sequence(andThen(probes, back), pull(c, i))({ ...run, state });
   };
 }
 
@@ -399,12 +399,12 @@ function queryAgain(c: PullRaftConfig, i: string): Course {
  * A primary sends heartbeats. Any other server answers the first queries that still wait, and
  * queries again.
  */
-function onHeartbeatTimeout(c: PullRaftConfig, i: string): Course {
-  const lead = inTurn(take(c, i, { type: 'StartReadRound' }), heartbeats(c, i), settle(c, i));
+function onHeartbeatTimeout(c: PullRaftConfig, i: string): Handler {
+  const lead = sequence(take(c, i, { type: 'StartReadRound' }), heartbeats(c, i), settle(c, i));
   return (run) =>
     (run.state.state === 'Primary'
       ? lead
-      : inTurn(answerWaiting(c, i, isUpToDate), queryAgain(c, i)))(run);
+      : sequence(answerWaiting(c, i, isUpToDate), queryAgain(c, i)))(run);
 }
 
 // Membership changes.
@@ -500,13 +500,13 @@ function awaitsNewVoters(c: PullRaftConfig, i: string, s: RunningMember): boolea
 }
 
 /** Sends the configuration to `names`, and a heartbeat to every current member. */
-function announce(c: PullRaftConfig, i: string, names: readonly string[]): Course {
+function announce(c: PullRaftConfig, i: string, names: readonly string[]): Handler {
   return (run) => {
     const configs = names.map((j) => take(c, i, { type: 'SendConfig', j }));
     const beats = allMembers(ConfigOf(c, run.state)).map((j) =>
       take(c, i, { type: 'Heartbeat', j }),
     );
-    return inTurn(...configs, ...beats)(run);
+    return sequence(...configs, ...beats)(run);
   };
 }
 
@@ -522,7 +522,7 @@ function withoutWanted({ wanted: _, ...state }: RunningMember): RunningMember {
  * Takes the next step of a membership change. It also lets a new primary stamp its configuration
  * with its term.
  */
-function advanceChange(c: PullRaftConfig, i: string): Course {
+function advanceChange(c: PullRaftConfig, i: string): Handler {
   return (run) => {
     const { state } = run;
     const { wanted } = state;
@@ -539,21 +539,21 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
       // A primary that has removed itself transfers leadership to a voter that has its whole log.
       return voters.includes(i)
         ? { ...run, state: withoutWanted(state) }
-        : inTurn(...voters.map((j) => take(c, i, { type: 'StepDown', j })))(run);
+        : sequence(...voters.map((j) => take(c, i, { type: 'StepDown', j })))(run);
     }
     const next = nextMembers(config, wanted);
     const told = [...new Set([...allMembers(config), ...allMembers(next)])];
     // The new voters may already have reported an entry or confirmed a read.
-    const settleAmongNew: Course = (changed) => settle(among(c, changed.state), i)(changed);
+    const settleAmongNew: Handler = (changed) => settle(among(c, changed.state), i)(changed);
     return andThen(
       take(c, i, { type: 'Reconfigure', wanted: next }),
-      inTurn(announce(c, i, told), settleAmongNew),
+      sequence(announce(c, i, told), settleAmongNew),
     )(run);
   };
 }
 
 /** Repeats `advanceChange` until the primary has to wait for other servers. */
-function advanceChangeFully(c: PullRaftConfig, i: string): Course {
+function advanceChangeFully(c: PullRaftConfig, i: string): Handler {
   const once = advanceChange(c, i);
   return (run) => {
     let before = run;
@@ -568,9 +568,9 @@ function advanceChangeFully(c: PullRaftConfig, i: string): Course {
  * configuration, it stamps that one with its term, which overrides the change that an earlier
  * primary left unfinished.
  */
-function receiveConfig(c: PullRaftConfig, i: string, m: ConfigRequest): Course {
+function receiveConfig(c: PullRaftConfig, i: string, m: ConfigRequest): Handler {
   const override = andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, c.voters));
-  return inTurn(take(c, i, { type: 'HandleConfigRequest', m }), (run) =>
+  return sequence(take(c, i, { type: 'HandleConfigRequest', m }), (run) =>
     run.state.config === undefined ? override(run) : run,
   );
 }
@@ -578,7 +578,7 @@ function receiveConfig(c: PullRaftConfig, i: string, m: ConfigRequest): Course {
 /**
  * Records the requested members, unless the change is refused. `advanceChange` then carries it out.
  */
-function requestChange(c: PullRaftConfig, i: string, change: MemberChange): Course {
+function requestChange(c: PullRaftConfig, i: string, change: MemberChange): Handler {
   return (run) => {
     const wanted = changed(c, i, run.state, change);
     if (typeof wanted === 'string') return run;
@@ -612,12 +612,12 @@ function handsDownConfig(
  * and to a primary whose configuration it has not received yet. A member without a vote cannot run
  * for election, so its election timeout only makes it forget the primary.
  */
-function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
+function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Handler {
   return (run) => {
     const { config, state, currentTerm, heldBy = none() } = run.state;
     if (config === undefined) return run;
     const sendTo = (names: readonly string[]): Taken =>
-      inTurn(...names.map((j) => take(c, i, { type: 'SendConfig', j })))(run);
+      sequence(...names.map((j) => take(c, i, { type: 'SendConfig', j })))(run);
     const replyIf = (isNeeded: boolean, j: string): Taken =>
       isNeeded && c.servers.includes(j) ? sendTo([j]) : run;
     return match(event)
@@ -653,7 +653,7 @@ export function mayTakeSnapshot(s: PullRaftState & Pick<RunningMember, 'wanted'>
 const is: TypeTest<PullRaftEvent> = typeTest();
 
 /** The actions that an event causes directly. */
-function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
+function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Handler {
   return match(event)
     .when(is('Receive'), ({ m }) => receive(c, i, m))
     .when(is('ClientRequest'), (request) => andThen(take(c, i, request), settle(c, i)))
@@ -683,7 +683,7 @@ export function step(
   event: PullRaftEvent,
 ): Taken {
   const c = among(constants, state);
-  return inTurn(
+  return sequence(
     actionsForEvent(c, i, event),
     spreadConfig(c, i, event),
     advanceChangeFully(c, i),

@@ -106,10 +106,10 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       ...alike(
         'The two stages commute. Only the order of the sent messages differs, and the network may reorder them anyway.',
         [
-          'settle-swap-stages-qei9l',
-          'receiveEntries-swap-stages-n7mmt',
-          'installSnapshot-swap-stages-grlht',
-          'onHeartbeatTimeout-swap-stages-oiyuc',
+          'settle-swap-stages-9ffaj',
+          'receiveEntries-swap-stages-4e3d7',
+          'installSnapshot-swap-stages-40buz',
+          'onHeartbeatTimeout-swap-stages-zzv6e',
         ],
       ),
       {
@@ -183,7 +183,7 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'It matters if the caller passes the first voters after a change, as the server does to explain a refusal. The actions pass the current voters.',
       },
       {
-        id: 'settle-swap-stages-alvd1',
+        id: 'settle-swap-stages-ema2v',
         reason:
           'It matters if one response both confirms a read and commits an entry. The read then gets the previous commit point, which is also linearizable.',
       },
@@ -193,17 +193,17 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
           'It matters only to trace logs, which would omit the handling of a report that contains nothing new.',
       },
       {
-        id: 'advanceChange-swap-stages-ik6nm',
+        id: 'advanceChange-swap-stages-0obho',
         reason:
           'It matters if a change of voters lets the primary commit. Its heartbeats then carry the newer commit point, which is also allowed.',
       },
       {
-        id: 'receiveConfig-swap-stages-nirdd',
+        id: 'receiveConfig-swap-stages-t12zd',
         reason:
           'It matters if a primary with the first configuration receives a newer one. Its response then names the stamped configuration, which is also allowed.',
       },
       {
-        id: 'step-swap-stages-7xz9y',
+        id: 'step-swap-stages-uhsos',
         reason:
           'It matters if one event both resends and changes the configuration, or ends the term of office. The specification allows either order.',
       },

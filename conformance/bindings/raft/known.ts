@@ -99,12 +99,12 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         'raftExtendedStep-keep-field-diavw',
       ]),
       ...alike('At most one of the two stages is enabled, and neither enables the other.', [
-        'answerReads-swap-stages-2cnov',
-        'receiveReply-swap-stages-jgv0t',
-        'receive-swap-stages-cc571',
-        'read-swap-stages-mxxfy',
-        'heartbeat-swap-stages-7j3i2',
-        'actionsForEvent-swap-stages-1ji92',
+        'answerReads-swap-stages-bcivl',
+        'receiveReply-swap-stages-gyxqz',
+        'receive-swap-stages-1wnqj',
+        'read-swap-stages-l901w',
+        'heartbeat-swap-stages-9gbwy',
+        'actionsForEvent-swap-stages-hqm1k',
       ]),
       ...alike(
         'The mutant only changes when the empty field `extended` is created. Reads and chunks create it when they need it.',
@@ -124,10 +124,10 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       ),
       ...alike(
         'The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.',
-        ['propose-swap-stages-90kaa', 'receiveReply-swap-stages-m0p9x'],
+        ['propose-swap-stages-qg0h4', 'receiveReply-swap-stages-kr82j'],
       ),
       {
-        id: 'settle-swap-stages-s7k39',
+        id: 'settle-swap-stages-w3tbx',
         reason:
           'If one reply confirms a round and commits the removal of the leader, the reads are dropped. A leader may always drop reads when it steps down.',
       },

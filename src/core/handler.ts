@@ -16,13 +16,13 @@ export interface Taken<S, M, I> extends Step<S, M> {
 /**
  * One stage of handling an event. It takes the result so far and may extend it with more actions.
  */
-export type Course<S, M, I> = (run: Taken<S, M, I>) => Taken<S, M, I>;
+export type Handler<S, M, I> = (run: Taken<S, M, I>) => Taken<S, M, I>;
 
 /** Takes an action if it is enabled. @param step applies an action to a state */
 export function take<S, M, I>(
   step: (state: S, input: I) => Outcome<S, M>,
   input: I,
-): Course<S, M, I> {
+): Handler<S, M, I> {
   return (run) => {
     const outcome = step(run.state, input);
     if (outcome === undefined) return run;
@@ -40,7 +40,7 @@ export function take<S, M, I>(
 export function takeAll<S, M, I>(
   step: (state: S, input: I) => Outcome<S, M>,
   input: I,
-): Course<S, M, I> {
+): Handler<S, M, I> {
   return (run) => {
     const send = [...run.send];
     const taken = [...run.taken];
@@ -57,18 +57,21 @@ export function takeAll<S, M, I>(
 /** Runs a stage only if the state at that point meets the condition. */
 export function when<S, M, I>(
   condition: (state: S) => boolean,
-  course: Course<S, M, I>,
-): Course<S, M, I> {
-  return (run) => (condition(run.state) ? course(run) : run);
+  handler: Handler<S, M, I>,
+): Handler<S, M, I> {
+  return (run) => (condition(run.state) ? handler(run) : run);
 }
 
 /** Runs the stages in order. */
-export function inTurn<S, M, I>(...courses: readonly Course<S, M, I>[]): Course<S, M, I> {
-  return (run) => courses.reduce((r, course) => course(r), run);
+export function sequence<S, M, I>(...handlers: readonly Handler<S, M, I>[]): Handler<S, M, I> {
+  return (run) => handlers.reduce((r, handler) => handler(r), run);
 }
 
 /** Runs `first`, and then `second` only if `first` took an action. */
-export function andThen<S, M, I>(first: Course<S, M, I>, second: Course<S, M, I>): Course<S, M, I> {
+export function andThen<S, M, I>(
+  first: Handler<S, M, I>,
+  second: Handler<S, M, I>,
+): Handler<S, M, I> {
   return (run) => {
     const after = first(run);
     return after === run ? run : second(after);
