@@ -7,7 +7,7 @@
  *
  * Tests: test/conformance/runner/pure/inference.test.ts.
  */
-import { elementsOf, type Heap, K_FN, K_REC, K_SET } from '../../checker/index.ts';
+import { elementsOf, type Heap, K_FN, K_REC, K_SET, NONE } from '../../checker/index.ts';
 import { isSameState } from '../compare/collector.ts';
 import type { SpecEdge, SpecGraph, SpecNode } from '../compare/spec-graph.ts';
 import type { Meaning } from './meanings.ts';
@@ -16,7 +16,8 @@ import type { Patterns } from './patterns.ts';
 /** The values of the variables that the code has reached. `OMITTED` fits any value. */
 export type Target = readonly number[];
 
-export const OMITTED = -1;
+/** It is the id of no value, whereas -1 is the id of the integer -1. */
+export const OMITTED: number = NONE;
 
 /** The most further steps that Lockstep infers for one event, and the most states that it tries. */
 const MAX_STEPS = 8;

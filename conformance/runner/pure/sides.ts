@@ -43,7 +43,7 @@ import { InferringCheck } from './check.ts';
 import { describeMismatch } from './describe.ts';
 import { kindOf } from './events.ts';
 import { Experience } from './experience.ts';
-import { Explainer, type Explanation, isAt, type Target } from './explainer.ts';
+import { Explainer, type Explanation, isAt, OMITTED, type Target } from './explainer.ts';
 import type { Inferring, Taken } from './inferring.ts';
 import { type Meaning, Meanings, readsState } from './meanings.ts';
 import { Offers } from './offers.ts';
@@ -549,6 +549,6 @@ function standIn(
   target: Target,
   near: SpecNode | undefined,
 ): Pick<SpecNode, 'values' | 'fpA' | 'fpB'> {
-  const values = target.map((value, v) => (value < 0 ? (near?.values[v] ?? 0) : value));
+  const values = target.map((value, v) => (value === OMITTED ? (near?.values[v] ?? 0) : value));
   return { values, fpA: values.reduce(mix, 1), fpB: values.reduce(mix, 2) };
 }

@@ -78,6 +78,24 @@ test.each<[string, unknown]>([
   expect(await verdictFor(tla, value)).toBe('divergent');
 });
 
+describe('a variable whose value is a negative integer', () => {
+  const lowering = (floor: number, step: (x: number) => number) => {
+    const body = `VARIABLE x\nInit == x = 1\nLower == x > ${floor} /\\ x' = x - 1\nNext == Lower`;
+    folder.write(module('Floor', body));
+    const read = (x: number) => ({ x });
+    return check(folder, { spec: 'Floor.tla', init: () => 1, events: ['Lower'], step, read });
+  };
+
+  test('passes if the specification has the same value', async () => {
+    expect((await lowering(-2, (x) => Math.max(-2, x - 1))).claim).toMatch(/^IDENTICAL/);
+  });
+
+  test.each([-1, -2])('differs, and is shown, if only the code reaches %i', async (wrong) => {
+    const { divergence } = await lowering(0, (x) => (x > 0 ? x - 1 : wrong));
+    expect(divergence?.differences).toMatchObject([{ path: 'x', code: `${wrong}` }]);
+  });
+});
+
 describe('a variable in `omit`', () => {
   const counting = (count: string) => {
     folder.write(
