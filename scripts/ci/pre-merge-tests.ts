@@ -94,6 +94,8 @@ export const PRE_MERGE_TESTS: readonly string[] = [
   'test/src/replica/flow.test.ts',
   'test/src/replica/rejoin.test.ts',
   'test/src/round-trip.test.ts',
+  'test/transcripts/caveats.test.ts',
+  'test/transcripts/endings.test.ts',
   'test/transcripts/gaps.test.ts',
   'test/transcripts/models.test.ts',
   'test/transcripts/pure.test.ts',

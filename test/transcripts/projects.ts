@@ -1,10 +1,15 @@
 /** Correct projects for the kinds of binding that other tests have no shared project for. */
 import { readFileSync } from 'node:fs';
 import { transformSync } from 'esbuild';
-import type { Files } from './transcript.ts';
+import type { Edit, Files } from './transcript.ts';
+
+/** Adds an option to a binding that has `read`. */
+export function option(line: string): Edit {
+  return ['binding.mjs', '  read:', `  ${line},\n  read:`];
+}
 
 /** An ITF trace with the given states. */
-export function trace(...states: readonly object[]): string {
+function trace(...states: readonly object[]): string {
   return JSON.stringify({ vars: Object.keys(states[0] ?? {}), states });
 }
 
@@ -23,7 +28,7 @@ Covered == balance >= 0
   'Till.cfg': 'CONSTANT Limit = 3\nINIT Init\nNEXT Next\nINVARIANT Covered\n',
 };
 
-function tillTrace(...balances: readonly number[]): string {
+export function tillTrace(...balances: readonly number[]): string {
   return trace(
     ...balances.map((balance, i) => {
       const before = balances[i - 1];

@@ -15,11 +15,16 @@ transcripts('raft-kit', {
 });
 
 const BASIC = 'basic-raft --model two-terms';
+const LOG = 'storage --model storage/log-file/small';
+const BUG = 'storage --model storage/log-file-acked-survives-crash-bug';
 const PAIR = 'raft --model pair';
 
 transcripts('built-in', {
-  'conform-pass': { files: {}, steps: [`${CONFORM} ${PAIR}`, `${CONFORM} ${PAIR} --json`] },
-  'conform-storage': { files: {}, steps: [`${CONFORM} storage --model storage/log-file/small`] },
+  'conform-pass': { files: {}, steps: [`${CONFORM} ${PAIR}`] },
+  'conform-storage': { files: {}, steps: [`${CONFORM} ${LOG}`, `${CONFORM} ${LOG} --json`] },
+  'conform-divergence': { files: {}, steps: [`${CONFORM} ${BUG}`] },
+  'conform-gap': { files: {}, steps: [`${CONFORM} ${LOG} --require-coverage --quiet`] },
+  'conform-wide': { files: {}, steps: [`${CONFORM} storage --model storage/records/wide`] },
   'conform-limit': { files: {}, steps: [`${CONFORM} ${BASIC} --max-states 50`] },
   'walks-pass': { files: {}, steps: [`${WALKS} ${BASIC}`, `${WALKS} ${PAIR}`] },
   'replay-pass': { files: {}, steps: [`${GENERATE} ${BASIC}`, `${GENERATE} ${PAIR}`] },

@@ -1,6 +1,6 @@
 /** Bindings of code with state: in this process, in a child process, and without a specification. */
 import { CONFORM, GENERATE, REPLAY, REVIEW, WALKS } from './commands.ts';
-import { ASYNC, CHILD, STATEFUL, TRACES_ONLY } from './projects.ts';
+import { ASYNC, CHILD, option, STATEFUL, TRACES_ONLY } from './projects.ts';
 import { type Edit, transcripts } from './transcript.ts';
 
 const OVERDRAWS: Edit = ['till.mjs', 'if (this.balance > 0) ', ''];
@@ -11,8 +11,6 @@ const SETS_TIMER: Edit = [
   'this.balance += 1;',
   'this.balance += 1;\n    if (this.balance === 3) setTimeout(() => {}, 500);',
 ];
-
-const option = (line: string): Edit => ['binding.mjs', '  read:', `  ${line},\n  read:`];
 
 const SHORT = 'traces/short.itf.json';
 const LONG = 'traces/long.itf.json';

@@ -1,9 +1,10 @@
 /** Runs commands in a small project, and compares all that it prints with a file. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { threadProgram } from '../../conformance/support/threads.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { laidOut } from './json.ts';
 import { masked } from './masks.ts';
@@ -24,6 +25,11 @@ export interface Scenario {
 }
 
 const ROOT = realpathSync(fileURLToPath(new URL('../..', import.meta.url)));
+
+/** A binding imports the built package, whose errors the sources would not recognise. */
+const BUILT: typeof import('../../conformance/cli/run.ts') = await import(
+  threadProgram(new URL('../../conformance/cli/run.ts', import.meta.url)).href
+);
 
 /** One test for each scenario. Its transcript is `GROUP/NAME.txt`, beside this file. */
 export function transcripts(group: string, scenarios: Readonly<Record<string, Scenario>>): void {
@@ -48,8 +54,6 @@ async function record({ files, steps }: Scenario): Promise<string> {
   const project = new Folder(join(top, 'project'));
   project.write({ '.gitignore': 'node_modules\n', ...files });
   mkdirSync(join(top, 'tmp'));
-  mkdirSync(join(project.path, 'node_modules'), { recursive: true });
-  symlinkSync(ROOT, join(project.path, 'node_modules/lockstep-consensus'));
   isolate(top);
   if (steps.some((step) => typeof step === 'string' && step.startsWith('review')))
     for (const args of [
@@ -67,12 +71,13 @@ async function record({ files, steps }: Scenario): Promise<string> {
   return parts.join('\n');
 }
 
-/** Hides the user's settings of git, and gives a commit the same hash in every run. */
+/** Hides the settings of the host, and gives a commit the same hash in every run. */
 function isolate(top: string): void {
   vi.stubEnv('TMPDIR', join(top, 'tmp'));
   vi.stubEnv('GIT_CONFIG_GLOBAL', '/dev/null');
   vi.stubEnv('GIT_CONFIG_NOSYSTEM', '1');
-  vi.stubEnv('LOCKSTEP_EXPLORER', undefined);
+  for (const name of ['LOCKSTEP_EXPLORER', 'GITHUB_WORKSPACE', 'GITHUB_STEP_SUMMARY'])
+    vi.stubEnv(name, undefined);
   for (const role of ['AUTHOR', 'COMMITTER']) {
     vi.stubEnv(`GIT_${role}_NAME`, 'A');
     vi.stubEnv(`GIT_${role}_EMAIL`, 'a@example.org');
@@ -86,7 +91,7 @@ async function run(
   command: string,
   mask: (text: string) => string,
 ): Promise<string> {
-  const { code, out, err } = await project.run(command.split(' '));
+  const { code, out, err } = await project.run(command.split(' '), { program: BUILT.run });
   // The layout of a document depends on its length, so it is masked first.
   const stdout = command.includes('--json') ? laidOut(mask(out)) : mask(out);
   return `$ lockstep ${command}\n${stdout}${err && `[stderr]\n${mask(err)}`}[exit ${code}]\n`;

@@ -140,8 +140,8 @@ class ModelCheck {
     const coverage = this.program?.coverage();
     const caveats = [
       ...withAcceptance(result.caveats, () => acceptanceOf(selected.binding, cwd)),
-      // With the relation `refines`, a state that only the specification reaches may test it.
-      ...(selected.binding.relation === 'refines'
+      // If the code only refines, a state that only the specification reaches may test it.
+      ...(selected.binding.relation === 'refines' && !result.inferred?.isOneToOne
         ? []
         : untestedGaps(result.properties, this.loaded.model, cwd)),
     ];

@@ -6,7 +6,7 @@ import { packageRoot } from '../../../conformance/runner/index-node.ts';
 import { type Edit, edit } from '../runner/report/door.ts';
 import { Folder } from './support.ts';
 
-export const SHELF_FILES: Readonly<Record<string, string>> = {
+const FILES: Readonly<Record<string, string>> = {
   'Shelf.tla': `---- MODULE Shelf ----
 EXTENDS Naturals
 CONSTANT Book
@@ -55,7 +55,7 @@ export const NO_GUARD: Edit = ['shelf.mjs', 'if (this.lent.has(JSON.stringify(bo
 export function shelfProject(...edits: readonly Edit[]): Folder {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
-  folder.write(SHELF_FILES);
+  folder.write(FILES);
   mkdirSync(join(folder.path, 'node_modules'));
   symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'));
   for (const one of edits) edit(folder, one);

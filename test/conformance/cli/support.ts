@@ -14,6 +14,8 @@ export interface Ran {
 }
 
 export interface Surroundings {
+  /** Replaces the command's sources, for example with their build. */
+  readonly program?: typeof run;
   readonly colors?: boolean;
   readonly live?: boolean;
   readonly isRead?: boolean;
@@ -54,7 +56,7 @@ export class Folder {
     let out = '';
     let err = '';
     let setOutputOnAbort: OutputOnAbort | undefined;
-    const code = await run(argv, {
+    const code = await (around.program ?? run)(argv, {
       cwd: this.path,
       columns: around.columns ?? 100,
       colors: around.colors ?? false,
