@@ -89,6 +89,7 @@ export {
   widened,
 } from './compile/runtime/layout.ts';
 export { OUTSIDE_DOMAIN, refuseOutsideDomain } from './compile/runtime/outside-domain.ts';
+export { type Condition, compileCondition } from './condition.ts';
 // The parts of a search and of a random walk.
 export { BehaviourGraph, type GraphPiece } from './explore/behaviour-graph.ts';
 export {
@@ -225,7 +226,12 @@ export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semanti
 export type { RunOptions } from './semantics/run.ts';
 export type { CfgName, CfgValue, Config } from './syntax/ast.ts';
 export { cfgTokens, configInModuleFile, parseConfig } from './syntax/config.ts';
-export { ACCEPT_COMMENT, acceptComments, commentLines } from './syntax/config-comments.ts';
+export {
+  ACCEPT_COMMENT,
+  acceptComments,
+  acceptedNames,
+  commentLines,
+} from './syntax/config-comments.ts';
 export { endOfModule, parseModules } from './syntax/parser.ts';
 // TLC's conventions, for `lockstep tlc`.
 export { failureIn, isInitialSet } from './tlc/failure.ts';

@@ -32,7 +32,7 @@ export { importsIn, type Resolve, Resolver } from './loader/resolve.ts';
 export { nearestTsconfig } from './loader/tsconfig.ts';
 export { refuseUnexported } from './loader/unexported.ts';
 export { acceptanceOf } from './project/acceptance.ts';
-export { callersOf, withPlaces } from './project/binding-errors.ts';
+export { acceptingLineOf, callersOf, withPlaces } from './project/binding-errors.ts';
 export {
   type ConfigModel,
   type Counts,
@@ -177,6 +177,8 @@ export {
   type RuleExhibit,
   type Run,
   seeText,
+  staleFindings,
+  staleProblem,
   type TraceStep,
 } from './report/finding.ts';
 export {

@@ -134,6 +134,7 @@ export {
   checkedAcceptances,
   GAP_KINDS,
   type GapKind,
+  listedAcceptances,
 } from './notes/gaps.ts';
 export type { Unchecked } from './notes/notes.ts';
 export {
@@ -148,6 +149,13 @@ export {
   type Note,
   unfinished,
 } from './notes/notes.ts';
+export {
+  type StaleAcceptance,
+  staleNotes,
+  staleText,
+  unneeded,
+  type WrittenAcceptance,
+} from './notes/stale.ts';
 export {
   checkGaps,
   evidenceOf,
@@ -164,6 +172,7 @@ export {
   covers,
   hasLimits,
   limitsFact,
+  staleInConfig,
   unevaluated,
   verdictWord,
 } from './project/claim.ts';
@@ -186,6 +195,7 @@ export {
 export { type Limits, limitsText } from './project/limits.ts';
 export { COMMAND_LINE, hasOverrides, type Overrides } from './project/overrides.ts';
 export { propertyTitle, uncheckedProperties } from './project/properties.ts';
+export { hasName, nearestDefinition, refuseUnknownNames } from './project/stale-comments.ts';
 export {
   allowsDeadlock,
   boundsFact,

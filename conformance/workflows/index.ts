@@ -55,6 +55,7 @@ export {
   withoutReport,
 } from './conform/model-report.ts';
 export { isExample, sameBug } from './conform/same-bug.ts';
+export { staleIn } from './conform/stale.ts';
 export { untakenIn } from './conform/untaken.ts';
 export { conformVerdict } from './conform/verdict.ts';
 export { propertyNames } from './conform/verdict-limits.ts';
@@ -155,6 +156,7 @@ export {
   reviewGaps,
   unreachedIn,
   unusedData,
+  weakenedName,
 } from './review/verdict.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { generateTypes } from './tla-to-ts/emit.ts';

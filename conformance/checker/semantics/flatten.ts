@@ -33,6 +33,7 @@ export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedM
   const given = overrides.replacements
     .filter(({ sym }) => sym.k === 'const')
     .map(({ by }) => copier.finished(copier.copy(by)));
+  const { resolve } = module;
   const flat: ResolvedModule = {
     ...module,
     written: module,
@@ -49,6 +50,9 @@ export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedM
       const sym = module.lookup(name);
       return sym === undefined || sym.k === 'var' ? sym : copier.finished(copier.operator(sym));
     },
+    ...(resolve && {
+      resolve: (x, outside) => copier.finished(copier.expression(resolve(x, outside))),
+    }),
     definitionIn(part, name) {
       const op = module.definitionIn(part, name);
       return op && meant(op);

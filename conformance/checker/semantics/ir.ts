@@ -3,7 +3,9 @@
  * into definitions of its own, infix symbols of the language proper are `prim` nodes. The compiler
  * reads only this.
  */
+
 import { type Loc, type Source, TlaError } from '../common/errors.ts';
+import type { AstExpr } from '../syntax/ast.ts';
 
 /** A declared CONSTANT of the root module (those of instantiated modules are substituted away). */
 export interface ConstSym {
@@ -286,6 +288,12 @@ export interface ResolvedModule {
    * that text.
    */
   lookup(name: string): OpSym | ConstSym | VarSym | undefined;
+  /**
+   * Resolves an expression as if it stood at the end of the module.
+   * @param outside gives further names, which take precedence
+   * @throws TlaError `parse`
+   */
+  resolve?(written: AstExpr, outside: (name: string) => ConstSym | ParamSym | undefined): Expr;
   /** Definitions of this module in textual order (its own only). */
   readonly definitions: readonly OpSym[];
   /**

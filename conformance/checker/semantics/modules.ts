@@ -38,6 +38,7 @@ import {
   type Entry,
   Mistakes,
   nativeEntries,
+  OutsideScope,
   paramSym,
   Scope,
   Unreadable,
@@ -214,6 +215,10 @@ class Loader {
         const entry = entryAt(resolved.scope.names, name);
         if (entry?.k === 'op') return entry.op.isFact ? undefined : entry.op;
         return entry?.k === 'sym' && entry.sym.k !== 'param' ? entry.sym : undefined;
+      },
+      resolve: (x, outside) => {
+        const context = this.resolveContext(module, resolved, ctx);
+        return new Resolver(context).expr(x, new OutsideScope(resolved.scope, outside));
       },
     };
   }

@@ -428,3 +428,18 @@ export function nativeEntries(
   known.set(name, entries);
   return entries;
 }
+
+/** Adds the names of an expression that is written outside the module. */
+export class OutsideScope extends Scope {
+  private readonly symbolOf: (name: string) => ConstSym | ParamSym | undefined;
+
+  constructor(module: Scope, symbolOf: (name: string) => ConstSym | ParamSym | undefined) {
+    super(module);
+    this.symbolOf = symbolOf;
+  }
+
+  override lookup(name: string): Entry | undefined {
+    const sym = this.symbolOf(name);
+    return sym === undefined ? super.lookup(name) : { k: 'sym', sym, local: true };
+  }
+}

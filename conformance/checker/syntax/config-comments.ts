@@ -3,14 +3,21 @@ import type { Loc, Source } from '../common/errors.ts';
 
 export const ACCEPT_COMMENT: RegExp = /^accept\s+([a-z]+)\s*:\s*(.*?)[.,]?$/;
 
-/** For each kind, the names in the comments such as `\* accept untaken: Crash, Restart`. */
+/** The names in the comments such as `\* accept untaken: Crash, Restart`, each with its kind. */
+export function acceptedNames(
+  source: Source,
+): readonly { readonly of: string; readonly name: string; readonly loc: Loc }[] {
+  return commentLines(source).flatMap(({ text, loc }) => {
+    const [, of = '', names = ''] = ACCEPT_COMMENT.exec(text) ?? [];
+    return (names.match(/[^\s,]+/g) ?? []).map((name) => ({ of, name, loc }));
+  });
+}
+
+/** For each kind, the names that the comments accept. */
 export function acceptComments(source: Source): Readonly<Record<string, readonly string[]>> {
   const accepted = new Map<string, readonly string[]>();
-  for (const { text } of commentLines(source)) {
-    const [, kind, names = ''] = ACCEPT_COMMENT.exec(text) ?? [];
-    if (kind !== undefined)
-      accepted.set(kind, [...(accepted.get(kind) ?? []), ...(names.match(/[^\s,]+/g) ?? [])]);
-  }
+  for (const { of, name } of acceptedNames(source))
+    accepted.set(of, [...(accepted.get(of) ?? []), name]);
   return Object.fromEntries(accepted);
 }
 

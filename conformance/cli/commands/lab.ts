@@ -9,7 +9,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
-import { DEFAULT_SEED } from '../../runner/index.ts';
+import { DEFAULT_SEED, listedAcceptances } from '../../runner/index.ts';
 import { checkOutput, readText, shellLine, writeWhole } from '../../support/index-node.ts';
 import {
   buildLab,
@@ -170,9 +170,7 @@ function bindingOf(
     ...(restarts ? [] : ['--no-restarts']),
     ...(reader === undefined ? [] : ['--reader', reader]),
     ...(level === undefined ? [] : ['--level', level]),
-    ...Object.entries(accept ?? {}).flatMap(([kind, names]) =>
-      names.flatMap((name) => ['--accept', `${kind}=${name}`]),
-    ),
+    ...listedAcceptances(accept).flatMap(({ of, name }) => ['--accept', `${of}=${name}`]),
   ]);
   const search = schedule === undefined ? { runs } : { runs: 0, schedules: [schedule] };
   return {

@@ -15,6 +15,7 @@ import {
   type SpaceTime,
   type Subject,
   spaceTime,
+  staleInConfig,
   unevaluated,
   vacuityGaps,
 } from '../../runner/index.ts';
@@ -30,6 +31,7 @@ import {
   placeAt,
   problemFinding,
   type Report,
+  staleFindings,
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { vacuityProblem } from '../../workflows/index.ts';
@@ -60,6 +62,7 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
   const findings = [
     ...searchFindings(suite, answer, subject, options),
     ...expectationFindings(suite, subject, options.expected),
+    ...staleFindings(suite, staleInConfig(answer, subject)),
     ...coverageFindings(suite, answer, subject.spec, options.coverageRequired),
     ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
   ].map((finding) => (answer.cached ? { ...finding, cached: answer.cached } : finding));

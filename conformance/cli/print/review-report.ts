@@ -72,7 +72,7 @@ export function reviewDocument(review: Review): unknown {
       refuted: model.refuted,
       difference: model.difference === undefined ? null : linked(model.difference),
       violated: model.violated === undefined ? null : withoutDiagram(model.violated),
-      former: (model.former ?? []).map(({ violated, ...property }) => ({
+      former: (model.former ?? []).map(({ violated, fingerprint: _, ...property }) => ({
         ...property,
         violated: violated === undefined ? null : withoutDiagram(violated),
       })),
@@ -87,7 +87,7 @@ export function reviewDocument(review: Review): unknown {
     checks,
     notRun,
     neverTaken: review.neverTaken.map(({ binding, action }) => `${binding}: ${action}`),
-    unreached: unreachedIn(review),
+    unreached: unreachedIn(review).map(({ fingerprint: _, ...place }) => place),
     counterparts,
     mutants,
     moreMutants,

@@ -30,6 +30,7 @@ import {
   reviewGaps,
   unreachedIn,
   unusedData,
+  weakenedName,
 } from '../../workflows/index.ts';
 
 /** A line of the verdict names this many actions. The JSON lists them all. */
@@ -207,7 +208,9 @@ function formerSentences(review: Review): readonly string[] {
 }
 
 function brokenText(review: Review, names: readonly string[]): string {
-  const options = shellWords(names.flatMap((name) => ['--accept', `weakened=${name}`]));
+  const options = shellWords(
+    names.flatMap((name) => ['--accept', `weakened=${weakenedName(review, name)}`]),
+  );
   return [...formerSentences(review), `If that is intended, add ${options}`].join(' ');
 }
 

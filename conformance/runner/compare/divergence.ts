@@ -56,13 +56,17 @@ export function divergenceOf<S, A extends Tagged>(
     mismatches[0];
   if (m === undefined) throw new Error('internal: there is no mismatch to report');
   const report = sides.explain({ pair, before, successors, mismatches }, m);
-  const notes = [...(report.notes ?? []), ...adviceOn(sides, m)];
+  const notes = [...(report.notes ?? []), ...adviceOn(sides, pair, m)];
   return { ...report, ...(notes.length > 0 && { notes }), path, codeState: pair.state };
 }
 
-function adviceOn<S, A extends Tagged>(sides: Sides<S, A>, m: Mismatch<S, A>): readonly string[] {
+function adviceOn<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  from: Pair<S>,
+  m: Mismatch<S, A>,
+): readonly string[] {
   // A stub declines every step.
   if (m.kind !== 'spec-only' || m.departure === undefined || sides.unwritten.size > 0) return [];
-  const name = sides.nameOf(sides.labelOfInstance[m.instance] ?? STUTTER);
-  return [sides.departures.advice(m.departure, name)];
+  const label = sides.labelOfInstance[m.instance] ?? STUTTER;
+  return [sides.departures.advice(m.departure, { from, label, to: m })];
 }

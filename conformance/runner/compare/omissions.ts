@@ -9,6 +9,7 @@
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { grouped } from '../../support/index.ts';
+import type { Step } from './actions.ts';
 import { isSameState } from './collector.ts';
 import { STUTTER } from './labels.ts';
 import type { Mismatch } from './mismatch.ts';
@@ -21,6 +22,8 @@ import type { SpecEdge } from './spec-graph.ts';
 /** The most states that silent steps may lead to, in the search for one step. */
 const MAX_SILENT = 5000;
 const CACHE_SIZE = 1 << 15;
+
+type Omission = 'declined' | 'narrowed';
 
 /** What the code can do next in one of its states. */
 interface Outlook<S> {
@@ -66,13 +69,25 @@ export class Omissions<S, A extends Tagged> {
     const own = this.outlookOf(pair, successors);
     const all = sides.graph.stepsFrom(pair);
     const covered = new Set(own.covers);
-    const hasLabel = (label: number): boolean => [...covered].some((i) => all[i]?.label === label);
+    const stepOf = ({ label, to }: SpecEdge): Step => ({ from: pair, label, to });
+    const kindOf = (step: Step): Omission => {
+      const isSameAction = (other: SpecEdge | undefined): boolean =>
+        other?.label === step.label && departures.nameOf(stepOf(other)) === departures.nameOf(step);
+      return [...covered].some((i) => isSameAction(all[i])) ? 'narrowed' : 'declined';
+    };
+    // Code that may decline a step may also give only some of its results.
+    const acceptedKind = (step: Step): Omission | undefined =>
+      (['narrowed', 'declined'] as const).find(
+        (of) =>
+          departures.acceptedAs(of, step) !== undefined &&
+          (of === 'declined' || kindOf(step) === of),
+      );
     // An accepted departure is sought only until there is an example.
-    const isRequired = ({ label, to }: SpecEdge, i: number): boolean => {
-      if (covered.has(i) || isSameState(to, pair) || isWanted?.(label) === false) return false;
-      const name = sides.nameOf(label);
-      if (departures.hasSeen('declined', name)) return false;
-      return !(departures.hasSeen('narrowed', name) && hasLabel(label));
+    const isRequired = (edge: SpecEdge, i: number): boolean => {
+      if (covered.has(i) || isSameState(edge.to, pair) || isWanted?.(edge.label) === false)
+        return false;
+      const step = stepOf(edge);
+      return !departures.isKnown(acceptedKind(step) ?? 'declined', step);
     };
     if (!all.some(isRequired)) return [];
 
@@ -82,13 +97,14 @@ export class Omissions<S, A extends Tagged> {
     const end = this.takeSilentSteps(pair, whole, covered, () => all.some(isRequired));
     if (end === 'wrong') return [];
 
-    const found = all.filter(isRequired).flatMap(({ label, instance, to: { values } }) => {
-      const name = sides.nameOf(label);
-      const isNarrowed = hasLabel(label) && !departures.isAccepted('declined', name);
-      const departure: 'narrowed' | 'declined' = isNarrowed ? 'narrowed' : 'declined';
-      if (end === 'limit') departures.note('declined', name, tooManyText(name));
-      else if (departures.isAccepted(departure, name)) departures.note(departure, name);
-      else return { kind: 'spec-only', instance, values, departure } as const;
+    const found = all.filter(isRequired).flatMap((edge) => {
+      const { instance, to } = edge;
+      const step = stepOf(edge);
+      const accepted = acceptedKind(step);
+      if (end === 'limit') departures.note(accepted ?? 'declined', step, tooManyText);
+      else if (accepted !== undefined) departures.note(accepted, step);
+      else
+        return { kind: 'spec-only', instance, values: to.values, departure: kindOf(step) } as const;
       return [];
     });
     return found.sort((a, b) => a.departure.localeCompare(b.departure));

@@ -6,11 +6,12 @@
  * that set too. So a field of a call that has the name of a choice must give that choice's result.
  * If the fields do not tell the results apart, the action is the gap `unmatched`.
  *
- * Matching evaluates the action a second time. A binding that accepts the gap saves that work.
+ * Matching evaluates the action a second time. If the binding accepts the gap, that work ends with
+ * the first example, which shows that the acceptance is needed.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { attempt, getOrCompute, listOf } from '../../support/index.ts';
-import { type Caveat, limits } from '../notes/caveats.ts';
+import type { Caveat, Limit } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { isSameState, type SpecState } from './collector.ts';
 import { type Label, type Labels, STUTTER } from './labels.ts';
@@ -53,6 +54,12 @@ interface Calling<S, A> extends Labels {
 /** With `isSample`, one in this many pairs is matched. */
 const SAMPLE = 32;
 
+const SAMPLED: Limit = {
+  kind: 'weakness',
+  id: 'sampledChoices',
+  text: 'each call was matched with its own choice only in a sample of the states',
+};
+
 export class ToldChoices<S, A extends Tagged> {
   /** Set for Lockstep's own protocols, whose many models would take a quarter longer. */
   private isSample = false;
@@ -79,11 +86,10 @@ export class ToldChoices<S, A extends Tagged> {
       ([name, reason]): Unchecked => ({
         of: 'unmatched',
         name,
-        text: `that each call of ${name} gives the result of its own choice${reason}`,
+        text: `that each call of ${name} gives the result of its own choice${this.accepted.has(name) ? '' : reason}`,
       }),
     );
-    const sampled = 'each call was matched with its own choice only in a sample of the states';
-    return [...gaps, ...limits('weakness', this.isSample && this.hasMatched && sampled)];
+    return this.isSample && this.hasMatched ? [...gaps, SAMPLED] : gaps;
   }
 
   /**
@@ -101,20 +107,29 @@ export class ToldChoices<S, A extends Tagged> {
       const { claim, label } = successor;
       const action = this.callIn(successor);
       const calls = this.callsOf(claim);
-      const isAccepted = this.accepted.has(action.type);
-      const told = isAccepted || label === STUTTER ? undefined : this.toldBy(from, successor);
+      if (this.accepted.has(action.type) && this.unmatched.has(action.type)) continue;
+
+      const told = label === STUTTER ? undefined : this.toldBy(from, successor);
       if (told !== undefined && !allows(told, successor)) {
         const mismatch = { kind: 'code-only', successor, told } as const;
-        if (told.hasAllFields) return mismatch;
-        strays.push(mismatch);
+        if (!told.hasAllFields) strays.push(mismatch);
+        else if (!this.excuses(action)) return mismatch;
         continue;
       }
 
       if (told?.hasAllFields) calls.matchedIn = successors;
       const possible = told ? calls.results.filter((one) => allows(told, one)) : calls.results;
-      if (possible.length > 1) this.unmatched.set(action.type, isAccepted ? '' : unnamed(claim));
+      if (possible.length > 1) this.unmatched.set(action.type, unnamed(claim));
     }
-    return strays.find((stray) => this.isWrong(stray, successors));
+    return strays.find(
+      (stray) => this.isWrong(stray, successors) && !this.excuses(this.callIn(stray.successor)),
+    );
+  }
+
+  /** A field may have the name of a choice by accident, so an acceptance covers a wrong result. */
+  private excuses({ type }: A): boolean {
+    if (this.accepted.has(type)) this.unmatched.set(type, '');
+    return this.accepted.has(type);
   }
 
   private collectResults(successors: readonly CodeSuccessor<S, A>[]): void {

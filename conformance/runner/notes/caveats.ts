@@ -4,7 +4,7 @@
  * kind of caveat. See docs/design/runner.md.
  */
 import { groupBy } from '../../support/index.ts';
-import { type Acceptance, entryIn } from './gaps.ts';
+import { type Acceptance, entryIn, withoutName } from './gaps.ts';
 import { bound, type Gap, gap, type Note, type Unchecked } from './notes.ts';
 
 /** The kinds of limits, with their labels, in the order in which a verdict lists them. */
@@ -28,7 +28,7 @@ export interface Limit {
   /** A phrase without a full stop. */
   readonly text: string;
   /** Set if some code treats this limit specially, because no code may read the text. */
-  readonly id?: 'idleTimer' | 'someOrders' | 'wrongKey';
+  readonly id?: 'idleTimer' | 'sampledChoices' | 'someOrders' | 'wrongKey';
   /** They replace `NAMES` in the text. Limits that differ only in their names merge into one. */
   readonly names?: readonly string[];
   /** The text lists no more than this many names. */
@@ -82,8 +82,9 @@ export function withAcceptance(
 ): readonly Caveat[] {
   return caveats.map((caveat) => {
     if (isLimit(caveat) || isGap(caveat)) return caveat;
-    const { of, name, text, entry } = caveat;
-    return gap(of, name, text, entry ? entryIn(acceptance().where, entry) : acceptance());
+    const { of, name, text, entry, isOutside } = caveat;
+    if (entry !== undefined) return gap(of, name, text, entryIn(acceptance().where, entry));
+    return gap(of, name, text, isOutside ? withoutName(acceptance(), of, name) : acceptance());
   });
 }
 

@@ -1,6 +1,6 @@
 /** The kinds of gaps, and the lines that accept them. docs/results.md has a row for each kind. */
 import { TlaError } from '../../checker/index.ts';
-import { groupBy, listOf, quoted, shellWords } from '../../support/index.ts';
+import { groupBy, listOf, propertyName, quoted, shellWords } from '../../support/index.ts';
 
 /**
  * Where a gap can be accepted: in the `accept` of a binding, in a comment of a configuration, or
@@ -63,10 +63,29 @@ type KindAt<P extends Place> = {
   [K in GapKind]: P extends (typeof GAP_KINDS)[K][number] ? K : never;
 }[GapKind];
 
-/** The gaps that a binding accepts, such as `{ untaken: ['Cancel'] }`. */
-export type Accepted = { readonly [K in KindAt<'binding'>]?: readonly string[] };
+/**
+ * - `declined`: the code does not take a step that the specification enables.
+ * - `narrowed`: it takes the step, but not with each of its results.
+ * - `unasked`: an event takes a further step, which has an event of its own.
+ */
+export type Departure = 'declined' | 'narrowed' | 'unasked';
 
-export type AcceptedNames = { readonly [K in GapKind]?: readonly string[] };
+export function isDeparture(kind: string): kind is Departure {
+  return kind === 'declined' || kind === 'narrowed' || kind === 'unasked';
+}
+
+/** The condition of a name in a list. */
+export const ALWAYS = 'TRUE';
+
+/** A departure may have a TLA+ condition for each action, as in `{ Book: 'g \\in banned' }`. */
+type Names<K> =
+  | readonly string[]
+  | (K extends Departure ? Readonly<Record<string, string>> : never);
+
+/** The gaps that a binding accepts, such as `{ untaken: ['Cancel'] }`. */
+export type Accepted = { readonly [K in KindAt<'binding'>]?: Names<K> };
+
+export type AcceptedNames = { readonly [K in GapKind]?: Names<K> };
 
 /** Where the user accepts a gap, and what is accepted there already. */
 export type Acceptance = {
@@ -105,10 +124,41 @@ export function entryIn(binding: string, { role, steps, lines }: ProposedEntry):
   return { syntax, where, line: lines.join('\n'), isPresent: false };
 }
 
+interface Listed {
+  readonly of: GapKind;
+  readonly name: string;
+  readonly condition: string;
+}
+
+export function listedAcceptances(accepted: AcceptedNames = {}): readonly Listed[] {
+  return Object.entries(accepted).flatMap(([of, names]) => {
+    const conditions: readonly (readonly [string, string])[] = Array.isArray(names)
+      ? names.map((name) => [name, ALWAYS])
+      : Object.entries(names);
+    return isGapKind(of) ? conditions.map(([name, condition]) => ({ of, name, condition })) : [];
+  });
+}
+
+/** The place of a gap that an acceptance of its name does not cover. */
+export function withoutName(acceptance: Acceptance, kind: GapKind, name: string): Acceptance {
+  if ('line' in acceptance) return acceptance;
+  const others = listedAcceptances(acceptance.accepted)
+    .filter((one) => one.of === kind && one.name !== name)
+    .map((one) => [one.name, one.condition]);
+  return {
+    ...acceptance,
+    accepted: { ...acceptance.accepted, [kind]: Object.fromEntries(others) },
+  };
+}
+
+export function isGapKind(word: string): word is GapKind {
+  return Object.hasOwn(GAP_KINDS, word);
+}
+
 export function isAccepted(acceptance: Acceptance, kind: GapKind, name: string): boolean {
   return 'line' in acceptance
     ? acceptance.isPresent
-    : acceptance.accepted?.[kind]?.includes(name) === true;
+    : listedAcceptances(acceptance.accepted).some((one) => one.of === kind && one.name === name);
 }
 
 interface Open {
@@ -125,6 +175,7 @@ interface Remedy {
 
 /** Completes "if", before the lines for a gap. Proposed entries follow from what the code did. */
 export function conditionFor(kind: string): string {
+  if (isDeparture(kind)) return `that is intended under a TLA+ condition, which replaces ${ALWAYS}`;
   return kind === 'unnamed' ? 'these guesses are what the events should do' : 'that is intended';
 }
 
@@ -151,19 +202,25 @@ function linesAt(place: Acceptance, gaps: readonly Open[]): readonly string[] {
 
   // An object can have only one `accept`, so the line must be able to replace the present one.
   const isObject = place.syntax === 'binding' || place.syntax === 'json';
-  const present = Object.entries((isObject && place.accepted) || {}).flatMap(([of, names]) =>
-    names.map((name) => ({ of, name })),
-  );
+  const present = isObject ? listedAcceptances(place.accepted) : [];
   const kinds = [...groupBy([...present, ...gaps], ({ of }) => of)].map(
     ([kind, own]) => [kind, [...new Set(own.map(({ name }) => name))]] as const,
   );
+  const conditionOf = (kind: GapKind, name: string): string =>
+    present.find((one) => one.of === kind && one.name === name)?.condition ?? ALWAYS;
   const fields = (key: typeof quoted, value: typeof quoted): string =>
-    kinds.map(([kind, names]) => `${key(kind)}: [${names.map(value).join(', ')}]`).join(', ');
+    kinds
+      .map(([kind, names]) => {
+        if (!isDeparture(kind)) return `${key(kind)}: [${names.map(value).join(', ')}]`;
+        const entries = names.map((name) => `${key(name)}: ${value(conditionOf(kind, name))}`);
+        return `${key(kind)}: { ${entries.join(', ')} }`;
+      })
+      .join(', ');
   const inJson = (text: string): string => JSON.stringify(text);
 
   switch (place.syntax) {
     case 'binding':
-      return [`accept: { ${fields(String, quoted)} },`];
+      return [`accept: { ${fields(propertyName, quoted)} },`];
     case 'json':
       return [`"accept": { ${fields(inJson, inJson)} },`];
     case 'config':
@@ -180,7 +237,7 @@ function linesAt(place: Acceptance, gaps: readonly Open[]): readonly string[] {
 }
 
 /**
- * Checks what a user has written as `accept`. A wrong name needs no error, because its gap stays.
+ * Checks the form of what a user has written as `accept`. Only a run can check the names.
  * @param subject names the setting in an error, as in "`accept` of the binding pool"
  * @throws TlaError
  */
@@ -201,6 +258,11 @@ export function checkedAcceptances(
   for (const [kind, names] of Object.entries(given)) {
     if (!kinds.includes(kind))
       throw refuse(`has the unknown kind of gap ${kind}. The kinds are ${listOf(kinds)}`);
+    if (isDeparture(kind) && typeof names === 'object' && names !== null) {
+      if (Object.values(names).every((text) => typeof text === 'string' && text.trim() !== ''))
+        continue;
+      throw refuse(`needs a TLA+ condition as a string for each action in ${kind}`);
+    }
     if (!Array.isArray(names) || names.some((name) => typeof name !== 'string'))
       throw refuse(`needs a list of names for ${kind}, because each gap is accepted by its name`);
   }

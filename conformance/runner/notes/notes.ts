@@ -45,6 +45,7 @@ type FactLabel =
   | 'Tested'
   | 'Time'
   | 'Trace'
+  | 'Unused'
   | 'Variables'
   | 'Versions'
   | 'Violated'
@@ -133,6 +134,8 @@ export interface Gap {
 export interface Unchecked extends Pick<Gap, 'of' | 'name' | 'text'> {
   /** Set if only an entry in `steps` closes the gap. */
   readonly entry?: ProposedEntry;
+  /** Set if the gap is outside the condition under which its name is accepted. */
+  readonly isOutside?: true;
 }
 
 /** Gaps are plain data, because they pass between threads, shards and the cache. */

@@ -20,14 +20,40 @@ export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): un
     );
   if (!(error instanceof BindingError)) return error;
 
-  const [place] = callersOf(binding);
-  if (place === undefined) return error;
-  const text = readTextFile(place.file);
-  const start = text.split('\n', place.line - 1).join('\n').length;
+  const [call] = callersOf(binding);
+  if (call === undefined) return error;
   const locate: Locate = ({ at, cause }) =>
-    userLine(cause, cwd) ??
-    `${typedPath(cwd, place.file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
+    userLine(cause, cwd) ?? `${typedPath(cwd, call.file)}:${lineOf(call, at)}`;
   return error.located(locate);
+}
+
+interface Line {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** The line that accepts a gap, or else the line that creates the binding. */
+export function acceptingLineOf(
+  binding: AnyBinding,
+  { of, name }: { readonly of: string; readonly name: string },
+  cwd: string,
+): Line {
+  const { jsonFile } = binding;
+  const [call] = jsonFile === undefined ? callersOf(binding) : [{ file: jsonFile, line: 1 }];
+  if (call === undefined) return { file: titleOf(binding), line: 1 };
+
+  // A constant above the binding may hold its acceptances.
+  const lines = readTextFile(call.file).split('\n');
+  const line = [call.line, 1]
+    .map((first) => lineOf({ ...call, line: first }, [of, name]))
+    .find((candidate) => lines[candidate - 1]?.includes(name));
+  return { file: typedPath(cwd, call.file), line: line ?? call.line };
+}
+
+function lineOf({ file, line }: Line, at: readonly string[]): number {
+  const text = readTextFile(file);
+  const start = text.split('\n', line - 1).join('\n').length;
+  return text.slice(0, found(text, start, at)).split('\n').length;
 }
 
 /**
@@ -40,9 +66,7 @@ const BINDING_FACTORIES =
 const MODULE_START = /^\s*at (?:async )?(?:ModuleJob\.run|\w+\._?runInlinedModule) /m;
 
 /** The calls outside this package that led to a binding's creation, innermost first. */
-export function callersOf({
-  madeAt = '',
-}: AnyBinding): readonly { readonly file: string; readonly line: number }[] {
+export function callersOf({ madeAt = '' }: AnyBinding): readonly Line[] {
   const built = join(packageRoot(), 'dist');
   const [ofModule = ''] = madeAt.split(MODULE_START);
   return framesIn(ofModule)
@@ -60,7 +84,7 @@ function found(text: string, start: number, names: readonly string[]): number {
   let from = start + 1;
   for (const name of names) {
     const pattern = new RegExp(
-      `(?<![\\w$.])${name.replace(/[^\w]/g, '\\$&')}['"\`]?\\s*[:(,}=]`,
+      `(?<![\\w$.])${name.replace(/[^\w]/g, '\\$&')}['"\`]?\\s*[:(,}\\]=]`,
       'g',
     );
     pattern.lastIndex = from;

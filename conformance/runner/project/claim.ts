@@ -7,9 +7,11 @@ import { type AuditSummary, exitCodeOf, mergeAudits } from '../../checker/index.
 import { type Answer, ENGINE_TITLES } from '../../engines/index.ts';
 import { counted, EXIT, groupBy, grouped } from '../../support/index.ts';
 import { bound, type Fact, fact, finding } from '../notes/notes.ts';
+import { type StaleAcceptance, staleNotes } from '../notes/stale.ts';
 import { errorVerdict, judge, stoppedVerdict, type Verdict, withFacts } from '../report/verdict.ts';
 import { checkGaps, vacuityGaps, vacuityOf } from './check-gaps.ts';
 import { type ClosedGap, settled, unfinishedFact } from './evidence.ts';
+import { staleComments } from './stale-comments.ts';
 import { allowsDeadlock, boundsFact, namesText, type Subject } from './subject.ts';
 import { isTaken } from './untaken.ts';
 
@@ -106,6 +108,7 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
   );
   const notes = [
     ...gaps,
+    ...staleNotes(staleInConfig(answer, subject)),
     fact(isSample ? 'Tested' : 'Checked', checksText(answer, subject), extentText(answer, subject)),
     bound('Never taken', search !== undefined && complete && never.join(', ')),
     elsewhereFact(closed),
@@ -131,6 +134,12 @@ function passVerdict(answer: Answer, subject: Subject): Verdict {
       ? 'Checked every assumption within these bounds. All hold, and there is no behaviour to explore.'
       : 'Checked every state within these bounds, and found no violation.';
   return judge(notes, { outcome: 'exhaustive', label: 'OK', summary });
+}
+
+/** Only a search of all states shows that an acceptance is not needed. */
+export function staleInConfig(answer: Answer, subject: Subject): readonly StaleAcceptance[] {
+  const isWhole = answer.verdict === 'ok' && answer.complete && subject.steps === undefined;
+  return isWhole && !hasLimits(answer, subject) ? staleComments(answer, subject) : [];
 }
 
 /** Names the gaps that other models have closed, and those models. */

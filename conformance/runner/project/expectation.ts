@@ -5,13 +5,15 @@
 import {
   ACCEPT_COMMENT,
   acceptComments,
+  acceptedNames,
   commentLines,
   type Loc,
   nearest,
   type Source,
   TlaError,
 } from '../../checker/index.ts';
-import type { AcceptedNames } from '../notes/gaps.ts';
+import { type AcceptedNames, isGapKind } from '../notes/gaps.ts';
+import type { WrittenAcceptance } from '../notes/stale.ts';
 import { type Limits, limitsText, parseLimits } from './limits.ts';
 
 export type Violation = 'safety' | 'liveness' | 'assumption';
@@ -119,10 +121,21 @@ export function libraryComments(
 
 /** The gaps that the comments accept. A wrong `expect` comment is no error here. */
 export function acceptedIn(source: Source): AcceptedNames {
-  const vacuous = commentLines(source).flatMap(
-    ({ text }) => VACUOUS.exec(text)?.[1]?.split(/[\s,]+/) ?? [],
+  return { ...acceptComments(source), vacuous: vacuousNames(source).map(({ name }) => name) };
+}
+
+/** The same gaps, each with its line. */
+export function acceptancesWrittenIn(source: Source): readonly WrittenAcceptance[] {
+  return [...acceptedNames(source), ...vacuousNames(source)].flatMap(({ of, name, loc }) =>
+    isGapKind(of) ? { of, name, file: source.path, line: loc.line } : [],
   );
-  return { ...acceptComments(source), vacuous };
+}
+
+function vacuousNames(source: Source): ReturnType<typeof acceptedNames> {
+  return commentLines(source).flatMap(({ text, loc }) => {
+    const names = VACUOUS.exec(text)?.[1]?.match(/[^\s,]+/g) ?? [];
+    return names.map((name) => ({ of: 'vacuous', name, loc }));
+  });
 }
 
 /** Everything that an `expect` comment states, in a canonical form. */

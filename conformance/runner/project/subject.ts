@@ -17,8 +17,9 @@ import {
 import { truncate } from '../../support/index.ts';
 import { type Acceptance, type AcceptedNames, type GapKind, isAccepted } from '../notes/gaps.ts';
 import { bound, type Fact } from '../notes/notes.ts';
+import type { WrittenAcceptance } from '../notes/stale.ts';
 import type { Coverers } from './evidence.ts';
-import { acceptedIn } from './expectation.ts';
+import { acceptancesWrittenIn, acceptedIn } from './expectation.ts';
 import { COMMAND_LINE } from './overrides.ts';
 
 export interface SpecificationFiles {
@@ -60,6 +61,8 @@ export interface Subject {
   readonly bounds: string | undefined;
   /** The gaps that the comments and `--accept` name. */
   readonly accepted: { readonly inConfig: AcceptedNames; readonly inCommand: AcceptedNames };
+  /** The comments that are errors if a search of all states does not need them. */
+  readonly expiring: readonly WrittenAcceptance[];
   /** Whether the specification calls `Assert`. False if Lockstep cannot load the model. */
   readonly hasAssertions: boolean;
   /** What other models have covered, if they were consulted. */
@@ -110,6 +113,8 @@ export function optionFor(subject: Subject, kind: GapKind, name: string): Accept
 type Asked = Pick<Subject, 'steps'> & {
   readonly deadlock: boolean;
   readonly accept?: AcceptedNames | undefined;
+  /** Whether this is the configuration's own module, and no option has changed the model. */
+  readonly isAsConfigured?: boolean;
 };
 
 function mistranslatedIn(sources: readonly Source[]): Subject['mistranslated'] {
@@ -123,7 +128,7 @@ function mistranslatedIn(sources: readonly Source[]): Subject['mistranslated'] {
 export function subjectOf(
   model: Model,
   files: Pick<SpecificationFiles, 'spec' | 'config'>,
-  { steps, deadlock, accept = {} }: Asked,
+  { steps, deadlock, accept = {}, isAsConfigured = false }: Asked,
 ): Subject {
   const { module, init, next, assumes } = model;
   return {
@@ -145,6 +150,7 @@ export function subjectOf(
     hasAssertions: hasAssertions(model),
     bounds: boundsText(model),
     accepted: { inConfig: acceptedIn(files.config), inCommand: accept },
+    expiring: isAsConfigured ? acceptancesWrittenIn(files.config) : [],
     mistranslated: mistranslatedIn(module.sources ?? []),
     definitionOf: (name) => definitionIn(module, name),
     formulaOf: (name) =>
@@ -189,6 +195,7 @@ export function namedSubject(
         ? undefined
         : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
     accepted: { inConfig: acceptedIn(files.config), inCommand: accept },
+    expiring: [],
     mistranslated: mistranslatedIn(resolved?.sources ?? [files.spec]),
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,

@@ -9,10 +9,12 @@
  * 4. It ignores no own event whose step it takes for another event. A lease that never expires
  *    would otherwise pass, because its holder can still release it.
  *
- * The user may accept a breach of the last three for an action.
+ * The user may accept a breach of the last three for an action, under a condition.
  *
  * Tests: test/conformance/runner/pure/inference.test.ts and omissions.test.ts.
  */
+import { getOrCompute } from '../../support/index.ts';
+import type { Step } from '../compare/actions.ts';
 import { typedAs } from '../compare/cast.ts';
 import { isSameState } from '../compare/collector.ts';
 import { STUTTER } from '../compare/labels.ts';
@@ -25,6 +27,7 @@ import type { Inferring, Taken } from './inferring.ts';
 import type { Meaning } from './meanings.ts';
 import type { Offers } from './offers.ts';
 import { FACTS, type Facts, type Input, isAlwaysIgnored } from './system.ts';
+import { furtherSteps, unaskedIn } from './unasked.ts';
 
 export class InferringCheck extends PairCheck<unknown, Input> {
   declare protected readonly sides: Inferring;
@@ -85,15 +88,16 @@ export class InferringCheck extends PairCheck<unknown, Input> {
       if (facts.cause !== 'event') continue;
       const meaning = meanings.of(facts, from.state);
       offers?.note(facts, meaning, false);
-      if (isAlwaysIgnored(facts)) this.noteIdle(facts, meaning, enabled);
+      if (isAlwaysIgnored(facts)) this.noteIdle(from, facts, meaning, enabled);
       if (isAgreed && meaning.patterns[0]?.labels.some(isTaken))
-        this.checkIgnored(input, this.stepOfAnother(from, facts, meaning, taken));
+        this.checkIgnored(from, input, this.stepOfAnother(from, facts, meaning, taken));
     }
     offers?.endState(enabled);
   }
 
   /** A step that only sends a message again changes nothing, so no omission shows it. */
   private noteIdle(
+    from: Pair<unknown>,
     facts: Facts,
     { patterns: [pattern] }: Meaning,
     enabled: readonly SpecEdge[],
@@ -101,18 +105,23 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     const isPlain =
       pattern?.action?.assigns && !pattern.action.isInner && pattern.choices.length === 0;
     const step = isPlain ? enabled.find(({ label }) => pattern.labels.includes(label)) : undefined;
-    if (step !== undefined)
-      this.sides.experience.idle.set(facts.kind, [facts, this.sides.nameOf(step.label)]);
+    if (step === undefined) return;
+
+    const { experience, departures } = this.sides;
+    const [, steps = new Map()] = experience.idle.get(facts.kind) ?? [];
+    departures.keep(steps, 'declined', { from, ...step });
+    experience.idle.set(facts.kind, [facts, steps]);
   }
 
-  private checkIgnored(ignored: Input, step: SpecEdge | undefined): void {
+  private checkIgnored(from: Pair<unknown>, ignored: Input, step: SpecEdge | undefined): void {
     const { sides } = this;
     if (step === undefined || sides.unmapped.has(ignored[FACTS])) return;
 
     const { instance, label, to } = step;
-    const name = sides.nameOf(label);
+    const declined = { from, label, to };
     const mismatch = { kind: 'spec-only', instance, values: to.values, ignored } as const;
-    if (sides.departures.isAccepted('declined', name)) sides.departures.note('declined', name);
+    if (sides.departures.acceptedAs('declined', declined) !== undefined)
+      sides.departures.note('declined', declined);
     else this.mismatches.push({ ...mismatch, departure: 'declined' });
   }
 
@@ -164,19 +173,17 @@ export class InferringCheck extends PairCheck<unknown, Input> {
   }
 
   private noteEvent(from: Pair<unknown>, successor: Taken, all: readonly Taken[]): void {
-    const { experience, graph } = this.sides;
+    const { experience, graph, departures } = this.sides;
     const { action, meaning, explanation } = successor;
     if (explanation === undefined) return;
     if (meaning.isOwn) this.noteEffect(from, successor, explanation);
 
     const { steps, covers } = explanation;
     const { kind, cause } = action[FACTS];
-    if (
-      steps.length === 1 &&
-      covers.length === 1 &&
-      !experience.isNew(kind, cause, steps[0]?.label)
-    )
-      return;
+    const isKnown =
+      steps.length === 1 && covers.length === 1 && !experience.isNew(kind, cause, steps[0]?.label);
+    // An acceptance may cover only some steps with the same label.
+    if (isKnown && !departures.hasAny('unasked')) return;
 
     const first = graph.stepsFrom(from);
     experience.types.add(action.type);
@@ -189,7 +196,7 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     if (cause === 'message' && !meaning.isNamed && steps.length === 1)
       this.noteGuess(
         action,
-        covers.map((i) => first[i]),
+        covers.flatMap((i) => first[i] ?? []).map(({ label, to }) => ({ from, label, to })),
       );
 
     // A loss may look like a step by which the receiver drops the message.
@@ -200,11 +207,16 @@ export class InferringCheck extends PairCheck<unknown, Input> {
     if (isOwnStep) for (const { label } of steps) experience.asked.add(this.sides.nameOf(label));
   }
 
-  private noteGuess({ type }: Input, steps: readonly (SpecEdge | undefined)[]): void {
+  private noteGuess({ type }: Input, steps: readonly Step[]): void {
     const { sides } = this;
-    const [name, ...others] = new Set(steps.map((step) => sides.nameOf(step?.label ?? STUTTER)));
+    const [name, ...others] = new Set(steps.map((step) => sides.nameOf(step.label)));
     // If several actions have this effect, nothing tells which one was meant.
-    if (name !== undefined && others.length === 0) sides.experience.noteGuess(type, name);
+    if (name === undefined || others.length > 0) return;
+
+    // Each of the steps explains the effect, so one that is accepted is enough.
+    const { departures, experience } = sides;
+    const step = steps.find((one) => departures.acceptedAs('unasked', one)) ?? steps[0];
+    if (step !== undefined) departures.keep(experience.guessesOf(type, name), 'unasked', step);
   }
 
   /** Collects the evidence from which the missing entry of an event is proposed. */
@@ -224,21 +236,22 @@ export class InferringCheck extends PairCheck<unknown, Input> {
   }
 
   private isAllowed(from: Pair<unknown>, successor: Taken, explanation: Explanation): boolean {
-    if (this.sides.relation === 'refines') return !this.isUnasked(successor, explanation);
+    if (this.sides.relation === 'refines') return !this.isUnasked(from, successor, explanation);
     const isDiscard = successor.action[FACTS].cause === 'discard';
     return explanation.steps.length === 1 || isDiscard || hasSameData(from, successor);
   }
 
-  private isUnasked({ meaning }: Taken, { steps, further }: Explanation): boolean {
-    const { experience } = this.sides;
+  private isUnasked(from: Pair<unknown>, { meaning }: Taken, explanation: Explanation): boolean {
+    const { sides } = this;
     // An own event without a meaning leaves the check incomplete anyway.
-    if (steps.length < 2 || (meaning.isOwn && !meaning.isNamed)) return false;
+    if (explanation.steps.length < 2 || (meaning.isOwn && !meaning.isNamed)) return false;
 
-    const names = further.map(({ label }) => this.sides.nameOf(label));
-    for (const name of names) experience.followers.add(name);
-    return names.some(
-      (name) => experience.asked.has(name) && !this.sides.departures.isAccepted('unasked', name),
-    );
+    for (const step of furtherSteps(from, explanation)) {
+      const name = sides.nameOf(step.label);
+      const steps = getOrCompute(sides.experience.followers, name, () => new Map());
+      sides.departures.keep(steps, 'unasked', step);
+    }
+    return unaskedIn(sides, from, explanation) !== undefined;
   }
 }
 

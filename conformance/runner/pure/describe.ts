@@ -15,6 +15,7 @@ import { lastRead } from './last-read.ts';
 import { INFERRED } from './meanings.ts';
 import { NAMING_ADVICE } from './patterns.ts';
 import { FACTS, type Input, valueText } from './system.ts';
+import { unaskedIn } from './unasked.ts';
 
 /** @returns undefined if the report is the same as for any other binding */
 export function describeMismatch(
@@ -48,7 +49,7 @@ function described(
   const successor = typedAs<Taken>(m.successor);
   const { action, explanation } = successor;
   const found = unexplained(sides, from, successor);
-  const unasked = explanation && unaskedIn(sides, explanation);
+  const unasked = explanation && unaskedIn(sides, from, explanation);
   return {
     ...found,
     ...(unasked && {
@@ -58,7 +59,7 @@ function described(
       ...(found.notes ?? []),
       ...meaningOf(successor),
       ...(explanation
-        ? notesOn(sides, successor, explanation)
+        ? notesOn(sides, from, successor, explanation)
         : otherSteps(sides, from, successor)),
     ],
     kind: found.sequence === undefined ? 'code-only' : 'no-sequence',
@@ -129,26 +130,22 @@ function whenText(sides: Inferring, input: Input, code: string = 'the code'): st
   return input[FACTS].node === undefined ? `${code} handles ${text}` : text;
 }
 
-/** The first further step that has an event of its own. */
-function unaskedIn(sides: Inferring, { further }: Explanation): SpecEdge | undefined {
-  const { experience, departures, relation } = sides;
-  const isUnasked = (name: string): boolean =>
-    experience.asked.has(name) && !departures.isAccepted('unasked', name);
-  return relation === 'identical'
-    ? undefined
-    : further.find(({ label }) => isUnasked(sides.nameOf(label)));
-}
-
 /** Several steps may explain a bug by accident, so they are only a note. */
-function notesOn(sides: Inferring, { claim }: Taken, explanation: Explanation): readonly string[] {
+function notesOn(
+  sides: Inferring,
+  from: Pair<unknown>,
+  { claim }: Taken,
+  explanation: Explanation,
+): readonly string[] {
   const { length } = explanation.steps;
-  if (sides.relation === 'identical')
+  const step = unaskedIn(sides, from, explanation);
+  if (step === undefined)
     return [`this takes ${length} steps, but the relation \`identical\` demands exactly one`];
 
-  const name = sides.nameOf(unaskedIn(sides, explanation)?.label ?? STUTTER);
+  const name = sides.departures.nameOf(step);
   return [
     `this has the effect of ${claim.text}, but ${name} has an event of its own`,
-    sides.departures.advice('unasked', name),
+    sides.departures.advice('unasked', step),
   ];
 }
 

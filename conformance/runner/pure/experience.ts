@@ -1,10 +1,17 @@
 /** What a check has learned so far about the events of the code and the steps that they take. */
 import { getOrCompute } from '../../support/index.ts';
+import type { Examples } from '../compare/departures.ts';
 import type { Labels } from '../compare/labels.ts';
-import type { Unchecked } from '../notes/notes.ts';
 import { kindOf } from './events.ts';
 import type { Meaning } from './meanings.ts';
 import type { Cause, Facts } from './system.ts';
+
+/** A type of message that takes the action of another event. */
+interface Ambiguity {
+  readonly type: string;
+  readonly other: string;
+  readonly steps: Examples;
+}
 
 export class Experience {
   /** The types of the inputs that have had an effect. */
@@ -12,20 +19,20 @@ export class Experience {
   /** The actions that an event of their own asks for, such as a request, a timeout or a loss. */
   readonly asked: Set<string>;
   /** The actions that were inferred as further steps of an event. */
-  readonly followers: Set<string> = new Set();
+  readonly followers: Map<string, Examples> = new Map();
   /** For each action, the kinds of events that have taken it. */
   readonly takers: Map<string, Set<string>> = new Map();
   /** For each action that was enabled, whether any of its steps has changed a variable. */
   readonly changes: Map<string, boolean> = new Map();
-  /** For each kind of own event that was ignored although its step was enabled, that action. */
-  readonly idle: Map<string, readonly [event: Facts, action: string]> = new Map();
+  /** For each kind of own event that was ignored although its step was enabled, such steps. */
+  readonly idle: Map<string, readonly [event: Facts, steps: Examples]> = new Map();
   /** False once an event was silent, or has taken several steps. */
   isOneToOne = true;
   /** True once a delivery has taken a step that nothing has named. */
   isGuessed = false;
   private readonly labels: Labels;
   /** For each type of message, the actions that it was inferred to take alone. */
-  private readonly guessed: Map<string, Set<string>> = new Map();
+  private readonly guessed: Map<string, Map<string, Examples>> = new Map();
   /** For each action that an own event means, the kind of that event. */
   private readonly owners: Map<string, string> = new Map();
   private readonly alone: Map<string, Set<unknown>> = new Map();
@@ -63,18 +70,19 @@ export class Experience {
     getOrCompute(this.takers, name, () => new Set()).add(kindOfEvent);
   }
 
-  noteGuess(type: string, name: string): void {
-    getOrCompute(this.guessed, type, () => new Set()).add(name);
+  /** The steps of an action that a type of message was inferred to take. */
+  guessesOf(type: string, name: string): Examples {
+    const byName = getOrCompute(this.guessed, type, () => new Map<string, Examples>());
+    return getOrCompute(byName, name, () => new Map());
   }
 
   /** A message that does the job of an own event is what a misplaced branch looks like. */
-  get ambiguities(): readonly Unchecked[] {
+  get ambiguities(): readonly Ambiguity[] {
     return [...this.guessed].flatMap(([type, names]) =>
-      [...names].flatMap((name): Unchecked | [] => {
+      [...names].flatMap(([name, steps]): Ambiguity | [] => {
         const other = this.owners.get(name);
         const isLikeOwn = other === type || name.toLowerCase() === type.toLowerCase();
-        const text = `that ${type} is meant to take ${name} too, as ${other} does. To check that, give ${type} an entry in \`steps\``;
-        return other === undefined || isLikeOwn ? [] : { of: 'unasked', name, text };
+        return other === undefined || isLikeOwn ? [] : { type, other, steps };
       }),
     );
   }

@@ -6,10 +6,10 @@
  * Tests: test/conformance/runner/pure/meanings.test.ts and renaming.test.ts.
  */
 import { getOrCompute } from '../../support/index.ts';
+import type { Actions } from '../compare/actions.ts';
 import { takesAtMost } from '../compare/arity.ts';
 import { typedAs } from '../compare/cast.ts';
 import { suggestion } from '../compare/misfit.ts';
-import type { Actions } from './actions.ts';
 import { argumentsOf, kindOf } from './events.ts';
 import type { Pattern, Patterns } from './patterns.ts';
 import type { Setting } from './setting.ts';

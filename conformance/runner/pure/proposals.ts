@@ -18,7 +18,7 @@ import {
   sumOf,
   uniqueBy,
 } from '../../support/index.ts';
-import type { Action, Actions } from './actions.ts';
+import type { Action, Actions } from '../compare/actions.ts';
 import { type Field, fieldsOf, nameOfField, UNTAGGED, valueAt } from './events.ts';
 import {
   literalText,

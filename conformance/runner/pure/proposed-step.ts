@@ -2,12 +2,12 @@
 import type { Heap } from '../../checker/index.ts';
 import { attempt, propertyName, quoted } from '../../support/index.ts';
 import { scalarOf } from '../../traces/index.ts';
+import type { Action, Actions, Arguments } from '../compare/actions.ts';
 import type { SpecState } from '../compare/collector.ts';
 import { fits } from '../compare/matcher.ts';
 import type { SpecEdge } from '../compare/spec-graph.ts';
 import { toJson } from '../compare/to-json.ts';
 import { fieldName } from '../compare/witnesses.ts';
-import type { Action, Actions, Arguments } from './actions.ts';
 import type { Field } from './events.ts';
 import { isObject } from './system.ts';
 

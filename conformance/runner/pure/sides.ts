@@ -16,13 +16,14 @@ import {
 } from '../../checker/index.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { PartCombiner, PartValue } from '../compare/abstraction.ts';
+import { Actions } from '../compare/actions.ts';
 import { type AnyBinding, isNotWritten } from '../compare/binding.ts';
 import { type TlaValue, tlaValue, typedAs } from '../compare/cast.ts';
 import { Choices } from '../compare/choices.ts';
 import { CodeHash, type CodeKey, mix } from '../compare/code-hash.ts';
 import { isSameState } from '../compare/collector.ts';
 import { type Coroutine, done } from '../compare/coroutine.ts';
-import { Departures } from '../compare/departures.ts';
+import { Departures, type Examples } from '../compare/departures.ts';
 import type { Described, InferredSummary, PathStep } from '../compare/findings.ts';
 import { type Label, NO_SUCH_STEP, STUTTER } from '../compare/labels.ts';
 import type { Misfit } from '../compare/misfit.ts';
@@ -36,8 +37,8 @@ import { SpecSteps } from '../compare/spec-steps.ts';
 import { ifInputReturned, isOfOneStep, stepReport } from '../compare/step-report.ts';
 import { ToldChoices } from '../compare/told-choices.ts';
 import { type Caveat, limits, unread } from '../notes/caveats.ts';
+import type { Departure } from '../notes/gaps.ts';
 import type { Unchecked } from '../notes/notes.ts';
-import { Actions } from './actions.ts';
 import { isSameKey } from './canonical.ts';
 import { InferringCheck } from './check.ts';
 import { describeMismatch } from './describe.ts';
@@ -137,7 +138,7 @@ export class InferringSides extends SpecSteps implements Inferring {
     };
     this.code = code;
     this.purity = new Purity(binding.protocol, code, this.hash, 'step');
-    this.departures = new Departures(binding.accept);
+    this.departures = new Departures(this, binding);
     this.choices = new Choices(setting.program);
     this.told = new ToldChoices(this, binding.accept?.unmatched);
     this.setting = setting;
@@ -214,15 +215,33 @@ export class InferringSides extends SpecSteps implements Inferring {
   }
 
   private unchecked(): readonly Unchecked[] {
+    this.noteDepartures();
+    return [...this.unmapped.gaps(), ...(this.offers?.gaps() ?? [])];
+  }
+
+  /** Only the end of a search shows that these steps are departures. */
+  private noteDepartures(): void {
     const { followers, asked, ambiguities, idle } = this.experience;
+    const note = (of: Departure, steps: Examples, text?: (name: string) => string): void => {
+      for (const step of steps.values()) this.departures.note(of, step, text);
+    };
+
     // A search may meet an action's own event only after the last step that it follows.
-    for (const name of followers) if (asked.has(name)) this.departures.note('unasked', name);
-    for (const { name, text } of ambiguities) this.departures.note('unasked', name, text);
-    const unsent = [...idle].flatMap(([kind, [facts, name]]): Unchecked | [] => {
-      const text = `that the code takes ${name}, because it has always ignored the event ${kind}`;
-      return isAlwaysIgnored(facts) ? { of: 'declined', name, text } : [];
-    });
-    return [...this.unmapped.gaps(), ...unsent, ...(this.offers?.gaps() ?? [])];
+    for (const [name, steps] of followers) if (asked.has(name)) note('unasked', steps);
+    for (const { type, other, steps } of ambiguities)
+      note(
+        'unasked',
+        steps,
+        (name) =>
+          `that ${type} is meant to take ${name} too, as ${other} does. To check that, give ${type} an entry in \`steps\``,
+      );
+    for (const [kind, [facts, steps]] of idle)
+      if (isAlwaysIgnored(facts))
+        note(
+          'declined',
+          steps,
+          (name) => `that the code takes ${name}, because it has always ignored the event ${kind}`,
+        );
   }
 
   caveats(): readonly Caveat[] {

@@ -7,6 +7,7 @@ import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
 import { conditionFor } from '../notes/gaps.ts';
 import { type Fact, fact } from '../notes/notes.ts';
+import { type StaleAcceptance, staleText } from '../notes/stale.ts';
 import type { ProtocolCoverage } from './coverage.ts';
 import type { SpaceTime } from './space-time.ts';
 import { combinedVerdict, type Verdict, verdictFields } from './verdict.ts';
@@ -155,6 +156,22 @@ export function problemFinding(
   problem: Pick<Problem, 'rule' | 'message'> & Partial<Problem>,
 ): Finding {
   return { ...of, verdict, problem: { places: [], trace: [], details: '', ...problem } };
+}
+
+export function staleProblem(stale: StaleAcceptance): Problem {
+  const { file, line } = stale;
+  const message = staleText(stale);
+  return { rule: 'config', message, places: [{ file, line }], trace: [], details: '' };
+}
+
+export function staleFindings(suite: string, all: readonly StaleAcceptance[]): readonly Finding[] {
+  return all.map((one) =>
+    problemFinding(
+      { suite, name: `${one.of} ${one.name}`, seconds: 0 },
+      'error',
+      staleProblem(one),
+    ),
+  );
 }
 
 /** The open gaps of a verdict, as errors with the lines that accept them. */

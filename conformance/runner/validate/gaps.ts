@@ -1,6 +1,6 @@
 /** The gaps of a validation, with the options that accept them. */
 import { listOf, shellWords, truncate } from '../../support/index.ts';
-import type { Acceptance, AcceptedNames, GapKind } from '../notes/gaps.ts';
+import { type Acceptance, type AcceptedNames, type GapKind, isAccepted } from '../notes/gaps.ts';
 import { type Gap, gap } from '../notes/notes.ts';
 import { scoped } from './mapping.ts';
 import type { ConfiguredChecks, StreamSummary, Uncompared, ValidationResult } from './result.ts';
@@ -27,7 +27,7 @@ function option(isPresent: boolean, ...words: readonly string[]): Acceptance {
 }
 
 function namedGap(kind: GapKind, name: string, text: string, { accept }: Acceptances): Gap {
-  const isPresent = accept?.[kind]?.includes(name) === true;
+  const isPresent = isAccepted({ syntax: 'option', where: '', accepted: accept }, kind, name);
   return gap(kind, name, text, option(isPresent, '--accept', `${kind}=${name}`));
 }
 

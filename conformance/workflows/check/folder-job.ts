@@ -21,6 +21,8 @@ import {
   limitsFact,
   type ModelGap,
   pastViolationGaps,
+  staleInConfig,
+  staleText,
 } from '../../runner/index.ts';
 import {
   briefText,
@@ -35,6 +37,7 @@ import {
   problemsOf,
   type Report,
   refuseImpossible,
+  staleProblem,
   uncheckedAfter,
   unmetPrediction,
   verdictOf,
@@ -309,6 +312,12 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     ],
   };
   if (isCutShort) return { ...row, isCutShort, found: NO_VIOLATION };
+  const stale = staleInConfig(answer, subject);
+  if (stale[0] !== undefined && wrong === undefined) {
+    const details = stale.slice(1).map(staleText).join('\n');
+    const problem = { ...staleProblem(stale[0]), details };
+    return { ...row, status: 'error', exit: exitCodeOf('config'), problem };
+  }
   if (found !== undefined && wrong === undefined)
     return {
       ...row,

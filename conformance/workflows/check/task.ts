@@ -1,6 +1,12 @@
 /** Converts the options of `lockstep check` into a task for an engine. */
 
-import { countedFor, joinsStates, type Model, usesChance } from '../../checker/index.ts';
+import {
+  countedFor,
+  joinsStates,
+  type Model,
+  orUndefined,
+  usesChance,
+} from '../../checker/index.ts';
 import {
   allowEffects,
   embeddedEngine,
@@ -10,8 +16,19 @@ import {
   whyInMemory,
   whyInOrder,
 } from '../../engines/index-node.ts';
-import { subjectOf } from '../../runner/index.ts';
-import { findModel, modelInputs, recordedStates } from '../../runner/index-node.ts';
+import {
+  hasOverrides,
+  refuseUnknownNames,
+  type SpecificationFiles,
+  subjectOf,
+} from '../../runner/index.ts';
+import {
+  findModel,
+  modelInputs,
+  modelOfConfig,
+  realPath,
+  recordedStates,
+} from '../../runner/index-node.ts';
 import {
   buildInputs,
   checkSeries,
@@ -59,6 +76,8 @@ export async function checkTask(
   );
   const { model } = read;
   if (flags.allowIo === true) allowEffects(model, cwd);
+  const isAsConfigured = !hasOverrides(flags) && isOwnModel(cwd, files);
+  if (isAsConfigured) refuseUnknownNames(model);
   const question = questionOf(cwd, files, flags, random);
   const isSearch = flags.runs === undefined;
   return {
@@ -75,6 +94,7 @@ export async function checkTask(
       steps: question.simulate?.depth,
       deadlock: flags.deadlock,
       accept: flags.accept,
+      isAsConfigured,
     }),
     command: seededCommand(argv, random.seed, !isSearch || usesChance(model)),
     warnings: [
@@ -84,6 +104,18 @@ export async function checkTask(
     ],
     states: isSearch ? recordedStates(cwd, files.config.path) : undefined,
   };
+}
+
+/**
+ * Whether the acceptances of a configuration are meant for a search of this module. Another module
+ * may need others, and so may the sample that an `expect` comment sets for the check of a folder.
+ */
+function isOwnModel(cwd: string, { spec, config }: SpecificationFiles): boolean {
+  // Finding the module of a configuration may parse all modules of its folder.
+  if (!/accept|vacuous/i.test(config.text)) return false;
+  const own = orUndefined(() => modelOfConfig(cwd, config.path));
+  if (own === undefined || (own.limits.simulate ?? own.limits.states) !== undefined) return false;
+  return realPath(cwd, own.spec) === realPath(cwd, spec.path);
 }
 
 /** The inputs of a task of the embedded engine, with its options. */

@@ -13,7 +13,7 @@ export type Warning = Problem & {
   readonly isExpected?: boolean;
 };
 
-/** An `expect vacuous` comment that is wrong gets a warning too. */
+/** A model that is not expected to hold gets a warning for each `expect vacuous` comment. */
 export function vacuityOfModel(
   { vacuous = [], expectation }: ConfigModel,
   answer: Answer,
@@ -21,13 +21,7 @@ export function vacuityOfModel(
 ): readonly Warning[] {
   const found = vacuityOf(answer, subject);
   const isExpected = (name?: string): boolean => vacuous.some(({ property }) => property === name);
-  const isVacuous = (name: string): boolean =>
-    found.some(({ property, isPartial, untested }) =>
-      isPartial === true ? untested?.name === name : property === name,
-    );
-  const isUndecided =
-    expectation.verdict === 'holds' && (answer.verdict !== 'ok' || answer.runs !== undefined);
-  const wrong = isUndecided ? [] : vacuous.filter(({ property }) => !isVacuous(property));
+  const wrong = expectation.verdict === 'holds' ? [] : vacuous;
   const message =
     'the comment expects it to hold vacuously, but the model either tests it or does not check it';
   return [

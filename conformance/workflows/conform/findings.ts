@@ -16,6 +16,7 @@ import {
   problemFinding,
   protocolTable,
   type Report,
+  staleFindings,
   type TraceStep,
 } from '../../runner/index-node.ts';
 import { type ConformReport, detailsOf, type ModelReport, ruleOf } from './model-report.ts';
@@ -29,6 +30,7 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
   const findings = [
     ...report.models.map((model) => sharedFinding(report.models, model)),
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
+    ...staleFindings('acceptances', report.stale ?? []),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
   ];
   return {

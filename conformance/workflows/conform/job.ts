@@ -47,6 +47,7 @@ import { type Job, type ModelReport, type Search, type Walking, withGaps } from 
 import { runKit } from './raft-kit.ts';
 import { replayFiles } from './replay-job.ts';
 import { explain, reportOf, type TraceDraft, type Watcher } from './run.ts';
+import { acceptancesIn } from './stale.ts';
 import { originOf } from './untaken.ts';
 
 /** The result of a job. */
@@ -182,6 +183,7 @@ export async function compare(
     ...(walked && { walked }),
     ...(beyond?.hasRun && { looksBeyond: beyond.hasRun }),
     origin: originOf(project, selected, cwd),
+    acceptances: acceptancesIn(binding, model, cwd),
   };
   const reports = [withGaps(report, builtGaps(binding, project, cwd))];
   return { reports, trace, paths: found.paths, cut: result.cause === 'interrupted' };

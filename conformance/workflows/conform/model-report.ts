@@ -24,8 +24,10 @@ import {
   RESULT_RULES,
   type Relation,
   type SpaceTime,
+  type StaleAcceptance,
   type TraceResult,
   union,
+  type WrittenAcceptance,
   withCaveats,
 } from '../../runner/index.ts';
 import type { ModelChoice, ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
@@ -167,6 +169,8 @@ export interface ModelReport {
   readonly looksBeyond?: true;
   /** Absent for the Raft kit, which has no actions. */
   readonly origin?: Origin;
+  /** The acceptances of the binding. Absent in a replay, which does not judge them. */
+  readonly acceptances?: readonly ModelAcceptance[];
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
   /** The lines of the configuration that a replay has not applied, such as `Put <- PutEagerly`. */
@@ -194,6 +198,15 @@ export interface Origin {
   readonly defaults: readonly string[];
   /** Those that have the files of this model, however the user has named it. */
   readonly covers: readonly string[];
+  /** Whether all models of the binding use the same module as this one. */
+  readonly hasOneModule: boolean;
+}
+
+/** An acceptance, as one model sees it. */
+export interface ModelAcceptance extends WrittenAcceptance {
+  readonly isInSpecification: boolean;
+  /** A definition with a similar name. */
+  readonly near: string | undefined;
 }
 
 export function withGaps(report: ModelReport, more: readonly Gap[]): ModelReport {
@@ -296,6 +309,8 @@ export interface ConformReport {
   readonly task: Task;
   /** The actions that no model took. Absent if the run need not take every action. */
   readonly untaken?: readonly Untaken[] | undefined;
+  /** The acceptances that the user must delete. */
+  readonly stale?: readonly StaleAcceptance[];
   /** The coverage of each protocol, if it was counted. */
   readonly coverage: readonly ProtocolCoverage[] | undefined;
   /** The protocols whose guards lack the required coverage. They make a pass incomplete. */
@@ -390,6 +405,7 @@ const REPORT_RULES: MergeRules<ModelReport> = {
   brief: ofWorst,
   way: ofWorst,
   kit: ofWorst,
+  acceptances: ofWorst,
   result: (all, worst) => merge(RESULT_RULES, all, worst),
   relation: (all) => (all.includes('refines') ? 'refines' : 'identical'),
   origin: (all) => ({ ...all[0], covers: union(all.map(({ covers }) => covers)) }),

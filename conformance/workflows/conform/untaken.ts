@@ -21,6 +21,7 @@ export function originOf(project: Project, selected: Selected, cwd: string): Ori
     acceptance: acceptanceOf(binding, cwd),
     defaults: defaults.map(({ name }) => name),
     covers: defaults.filter((model) => filesOf(model) === own).map(({ name }) => name),
+    hasOneModule: listed.every(({ spec }) => spec === selected.model.spec),
   };
 }
 

@@ -9,6 +9,7 @@ import {
   gapsIn,
   judge,
   type Note,
+  staleNotes,
   unfinished,
   type Verdict,
 } from '../../runner/index.ts';
@@ -57,6 +58,7 @@ const ORDER: readonly string[] = [
   'Not tried',
   'Not checked',
   'Not run',
+  'Unused',
   'To check',
 ];
 
@@ -160,6 +162,7 @@ function agreement(report: ConformReport): readonly Note[] {
     ...beyondFacts(models),
     ...models.flatMap((model) => kitFacts(model, models.length > 1)),
     ...leftOutFacts(compared),
+    ...staleNotes(report.stale ?? []),
     ...(report.untaken ?? []).flatMap(({ gap }) => gap ?? []),
     bound('Not compared', ...(report.notSelected ?? [])),
     bound(

@@ -2,6 +2,7 @@
  * Compares what the models of two versions check. Equal steps say nothing about a dropped model, a
  * weaker property or a smaller bound.
  */
+
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import {
@@ -36,6 +37,7 @@ import {
   wideModelsOf,
 } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
+import { editFingerprint, type Fingerprinted } from './edit-names.ts';
 import { fairnessOf } from './fairness-node.ts';
 
 /** A difference in what some models check. */
@@ -55,7 +57,7 @@ export interface CheckChange {
 }
 
 /** An invariant or a property of the old version that the new one has removed or edited. */
-export interface LostProperty {
+export interface LostProperty extends Fingerprinted {
   readonly name: string;
   readonly change: 'removed' | 'edited';
   /** The old model that lists it, without the title of its binding. */
@@ -308,9 +310,10 @@ export function lostProperties(
     if (!PROPERTY.test(subject)) return [];
     const name = subject.replace(PROPERTY, '');
     const kept = now.flatMap(({ settings }) => settings.get(subject) ?? []);
-    if (kept.length === 0) return { name, change: 'removed' };
+    const fingerprint = editFingerprint(hash, [...new Set(kept.map((one) => one.hash))].sort());
+    if (kept.length === 0) return { name, change: 'removed', fingerprint };
     const isSame = kept.some((one) => one.hash === hash) && !usesAny(old, name, overridden);
-    return isSame ? [] : { name, change: 'edited' };
+    return isSame ? [] : { name, change: 'edited', fingerprint };
   });
 }
 

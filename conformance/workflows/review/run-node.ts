@@ -14,7 +14,7 @@ import { pathIn } from '../../support/index-node.ts';
 import type { Untaken } from '../conform/model-report.ts';
 import { type CheckChange, isOfBinding } from './checks-node.ts';
 import { type Compared, compareModels } from './compare-node.ts';
-import { editedData } from './edited-data-node.ts';
+import { type EditedData, editedData } from './edited-data-node.ts';
 import { emptyReview, type ModelChange, type ModelReview } from './job.ts';
 import { loadVersions } from './load-node.ts';
 import { type ReviewMutants, reviewMutants } from './mutants-node.ts';
@@ -50,7 +50,7 @@ export interface Review
   /** The changed branches that no model has run, even if the review has ended early. */
   readonly unreached: readonly Unreached[];
   /** The edited files that the code has read without an import. */
-  readonly editedData: readonly string[];
+  readonly editedData: readonly EditedData[];
   /** Set by `--accept`. */
   readonly accepted?: AcceptedNames | undefined;
   /** The file of bindings, if the change has edited it. */
@@ -159,9 +159,10 @@ export async function runReview(
         ...one,
         file: repository.fromHere(one.file),
       })),
-      editedData: editedData(repository, range, plan.after, models).map((file) =>
-        repository.fromHere(file),
-      ),
+      editedData: editedData(repository, range, plan.after, models).map((one) => ({
+        ...one,
+        file: repository.fromHere(one.file),
+      })),
       editedBindings:
         plan.changed.some(({ file }) => file === entry) && !models.every(({ isNew }) => isNew)
           ? repository.fromHere(entry)

@@ -21,6 +21,7 @@ import {
   withProbes,
 } from './branches-node.ts';
 import { Constants } from './constants-node.ts';
+import { editFingerprint, type Fingerprinted } from './edit-names.ts';
 import type { ModelReview } from './job.ts';
 import { BUILT_IN_ENTRY } from './project-node.ts';
 import { probeText } from './reached.ts';
@@ -30,7 +31,7 @@ import type { Compile } from './versions-node.ts';
 import { type Both, compiledFile, isCode, type Ready } from './versions-node.ts';
 
 /** A changed branch that no model has run. */
-export interface Unreached {
+export interface Unreached extends Fingerprinted {
   readonly file: string;
   /** The line in the old version if the branch was removed, and otherwise in the new one. */
   readonly line: number;
@@ -141,11 +142,13 @@ export class Edits {
   unreached(models: readonly ModelReview[]): readonly Unreached[] {
     const reached = new Set(models.flatMap((model) => model.reached ?? []));
     return this.edits.flatMap(({ id, file, version, constant, branch }) => {
-      const { kind, line } = branch;
+      const { kind, line, meaning, within } = branch;
+      const isRemoved = version === this.before;
       const place = {
         file,
         line,
-        isRemoved: version === this.before,
+        isRemoved,
+        fingerprint: editFingerprint(isRemoved, kind, meaning, within),
         ...(constant && { constant }),
       };
       const wasTrue = reached.has(id);

@@ -1,6 +1,8 @@
 /** Decides which results of a review are gaps, and which leave it unfinished. */
 import { type Acceptance, type Gap, gap, whyUnproved } from '../../runner/index.ts';
-import { counted, groupBy } from '../../support/index.ts';
+import { counted, groupBy, uniqueBy } from '../../support/index.ts';
+import { editName } from './edit-names.ts';
+import type { EditedData } from './edited-data-node.ts';
 import type { FormerProperty, ModelReview, Obstacle } from './job.ts';
 import type { Review } from './run-node.ts';
 import type { Unreached } from './unreached-node.ts';
@@ -57,24 +59,29 @@ export function reviewGaps(review: Review): readonly Gap[] {
   });
   const unreached = [...groupBy(unreachedIn(review), ({ file }) => file)].map(
     ([file, places]): Gap => ({
-      ...gap('unreached', file, unreachedText(places), acceptance),
+      ...gap('unreached', editName(file, places), unreachedText(places), acceptance),
       label: 'UNREACHED',
     }),
   );
   const weakened = formerProperties(review).flatMap(({ name, change, violated, unchecked }) => {
     const subject = change === 'removed' ? `the removed ${name}` : `${name} as it was`;
     const reason = violated ? 'which no longer holds' : unchecked && `because ${unchecked}`;
-    return reason ? gap('weakened', name, `${subject}, ${reason}`, acceptance) : [];
+    return reason
+      ? gap('weakened', weakenedName(review, name), `${subject}, ${reason}`, acceptance)
+      : [];
   });
-  const inData = unusedData(review).map((file): Gap => {
-    const text = `the edit of ${file}, because the code reads that file, but no model shows a change`;
-    return { ...gap('unreached', file, text, acceptance), label: 'UNREACHED' };
+  const inData = unusedData(review).map((data): Gap => {
+    const text = `the edit of ${data.file}, because the code reads that file, but no model shows a change`;
+    return {
+      ...gap('unreached', editName(data.file, [data]), text, acceptance),
+      label: 'UNREACHED',
+    };
   });
   return [...weakened, ...uncompared, ...unreached, ...inData];
 }
 
 /** No probe can tell which part of a file the code uses, so only a change shows that it matters. */
-export function unusedData(review: Review): readonly string[] {
+export function unusedData(review: Review): readonly EditedData[] {
   const { models, editedData, isQuick } = review;
   const isSame = models.every(({ complete, changes }) => complete && changes.length === 0);
   return isSame && !isQuick ? editedData : [];
@@ -92,10 +99,22 @@ export function formerProperties({ models }: Review): readonly FormerProperty[] 
   );
 }
 
+/** The name that accepts the removal or the edit of a property, in all models. */
+export function weakenedName({ models }: Review, name: string): string {
+  const edits = models.flatMap(({ former = [] }) => former.filter((one) => one.name === name));
+  return editName(
+    name,
+    uniqueBy(edits, ({ fingerprint }) => fingerprint),
+  );
+}
+
 /** The former properties that a model violates, unless the user has accepted that. */
 export function brokenIn(review: Review, { former = [] }: ModelReview): readonly FormerProperty[] {
   const accepted = review.accepted?.weakened ?? [];
-  return former.filter(({ name, violated }) => violated !== undefined && !accepted.includes(name));
+  return former.filter(
+    ({ name, violated }) =>
+      violated !== undefined && !accepted.includes(weakenedName(review, name)),
+  );
 }
 
 /** Only a version that has run in full shows what its models cannot reach. */

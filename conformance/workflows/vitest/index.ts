@@ -21,6 +21,7 @@ import {
   type Search,
   withoutClosedGaps,
 } from '../conform/model-report.ts';
+import { staleIn } from '../conform/stale.ts';
 import { untakenIn } from '../conform/untaken.ts';
 import { conformVerdict } from '../conform/verdict.ts';
 import { projectOfTest } from './replay.ts';
@@ -82,8 +83,8 @@ export interface Compared extends Partial<VerdictFields> {
 /**
  * Expects that code and specification take the same steps. Otherwise it throws an error with the
  * report of `lockstep conform`: the path, the difference, and the locations in both sources. It
- * also throws if an invariant fails, if a limit ends the check early, or if there is a gap that the
- * binding does not accept.
+ * also throws if an invariant fails, if a limit ends the check early, if there is a gap that the
+ * binding does not accept, or if it accepts a gap that no default model has.
  *
  * The `outcome` of a pass is `exhaustive` if every state within the model's bounds was compared. It
  * is `tested` if only a sample was, as with random walks, async code and the Raft kit.
@@ -134,11 +135,14 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
   }
   const guards =
     coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined;
+  const isSelection = options.model !== undefined;
+  const untaken = untakenIn(models, isSelection && coverage === 'actions');
   const report: ConformReport = {
     ...overallVerdict(models),
     models: withoutClosedGaps(models),
     task,
-    untaken: untakenIn(models, options.model !== undefined && coverage === 'actions'),
+    untaken,
+    stale: staleIn({ models, task, untaken, isSelection }),
     coverage: guards,
     uncovered: guards?.filter(({ full }) => !full).map(({ protocol }) => protocol),
     command: '',
@@ -167,12 +171,12 @@ function taskOf({ walks, maxStates, depth = DEPTH, seed }: ExpectOptions): Searc
     : { mode: 'simulate', walks, depth, seed: seed ?? anySeed() };
 }
 
-/** The full reports of all problems, except the gaps, which the verdict lists. */
+/** The full reports of all problems, except those of gaps and acceptances, which the verdict lists. */
 function problemTexts(report: ConformReport): readonly string[] {
   const { task, verdict } = report;
   // A divergence ends the search early, so missing coverage is not reported with it.
   const problems = problemsOf(conformReport(report, verdict !== 'divergent')).filter(
-    ({ isNoted, problem }) => !isNoted && problem.rule !== 'gap',
+    ({ isNoted, problem }) => !isNoted && problem.rule !== 'gap' && problem.rule !== 'config',
   );
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
     // The report of a divergence or a violation begins with its message.

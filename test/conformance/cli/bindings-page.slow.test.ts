@@ -206,7 +206,7 @@ test('a lock that ignores Acquire requests fails, whether or not the binding lis
     'Acquire(c2)',
   );
   const oneWay = project(pure, ...requeues, ignores, ['binding.ts', /^owed: .*?^\},$/ms, '']);
-  await expect(compare(oneWay, 'actions')).rejects.toThrow("declined: ['Acquire']");
+  await expect(compare(oneWay, 'actions')).rejects.toThrow("declined: { Acquire: 'TRUE' }");
 });
 
 test("the manual's property-based test finds a bug that the small model misses, and its generator passes the correct lock", async () => {

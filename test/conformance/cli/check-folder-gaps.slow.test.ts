@@ -42,7 +42,7 @@ describe('an action that one model does not take', () => {
     ],
     ['a simulated model takes it', tank(3, '\\* expect: holds (simulate 9)')],
     ['a slow model takes it, although the run leaves it out', tank(3, '\\* expect: holds (slow)')],
-    ['another configuration accepts it', tank(2, '\\* accept untaken: Other, Spill')],
+    ['another configuration accepts it', tank(2, '\\* accept untaken: Spill')],
   ])('is no gap if %s', async (_, other) => {
     writeTanks(other);
     const { code, out } = await check('.');
@@ -52,7 +52,6 @@ describe('an action that one model does not take', () => {
   it.each([
     ['no other model takes it', tank(2)],
     ['the model that takes it is skipped', tank(3, '\\* expect: skip, because it is old')],
-    ['the comment names another action', tank(2, '\\* accept untaken: Fill')],
   ])('is a gap if %s', async (_, other) => {
     writeTanks(other);
     const { code, out } = await check('.', '--json');
@@ -78,8 +77,10 @@ describe('an action that one model does not take', () => {
 
   it('is a gap although another module takes or accepts an action of the same name', async () => {
     writeTanks(tank(2));
-    folder.write(spec('Vat', TANK, tank(3, '\\* accept untaken: Spill')));
-    expect((await check('.')).code).toBe(21);
+    for (const config of [tank(3), tank(2, '\\* accept untaken: Spill')]) {
+      folder.write(spec('Vat', TANK, config));
+      expect((await check('.')).code).toBe(21);
+    }
   });
 
   it('is no gap if a module that extends its module takes it', async () => {

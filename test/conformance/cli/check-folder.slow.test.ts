@@ -244,8 +244,8 @@ describe('lockstep check FOLDER', () => {
     folder.write({ 'M_more.cfg': config('', 'INVARIANT Late') });
     expect(await result(expecting('Late', 2))).toBe('passed');
     expect(await result(expecting('Late Idle', 2))).toMatch(/^vacuous: Idle: /);
-    expect(await result(expecting('Late', 3))).toMatch(/^vacuous: Late: the comment expects/);
-    expect(await result(expecting('Small', 2))).toMatch(/^vacuous: Late: the comment expects/);
+    expect(await result(expecting('Late', 3))).toMatch(/^error: Delete Late from `vacuous`/);
+    expect(await result(expecting('Small', 2))).toMatch(/^error: Delete Late from `vacuous`/);
   });
 
   it('checking a folder gives up on an infinite model with exit code 21 at the time limit, at the memory limit or on Ctrl-C', async () => {

@@ -69,7 +69,8 @@ describe('check', () => {
       return check('--config', 'Halves.cfg');
     };
     const { code, out } = await accepting('Halves, Halves.Half.Never');
-    expect([code, out.match(/(?<=expect vacuous: )\S+/g)]).toEqual([21, ['Halves.2']]);
+    expect([code, out.match(/(?<=expect vacuous: )\S+/g)]).toEqual([151, ['Halves.2']]);
+    expect(out).toContain('Delete Halves from `vacuous`');
     expect(out).toContain('Halves.2 (`x = 8 => x > 9`), which Halves.cfg never tests');
     expect((await accepting('Halves.2, Halves.Half.Never')).code).toBe(0);
   });

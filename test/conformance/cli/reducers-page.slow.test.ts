@@ -163,7 +163,7 @@ test("the page's election fails if its nodes never vote", async () => {
   edit(folder, 'election.ts', 's.votedFor !== null', "s.votedFor !== null || event.type === 'ask'");
   expect(await folder.run(['conform'])).toMatchObject({
     code: 20,
-    out: expect.stringContaining("declined: ['Vote']"),
+    out: expect.stringContaining("declined: { Vote: 'TRUE' }"),
   });
 });
 

@@ -39,7 +39,7 @@ export class StatefulSides extends MappedSides<number, Edge> implements Sides<nu
   };
   readonly model: LiveModel;
   readonly choices: Choices;
-  readonly departures: Departures = new Departures();
+  readonly departures: Departures = new Departures(this);
   readonly told: undefined = undefined;
 
   constructor(program: Program, title: string, model: LiveModel) {

@@ -101,7 +101,9 @@ describe.each(EXAMPLES.map((one) => [one.kind, one.title, one] as const))(
 
       const json = node(folder, command, '--json').text;
       expect(json).toContain(`"outcome":"${example.isDifference ? 'failed' : 'incomplete'}"`);
-      expect(json).toContain(example.isDifference ? `${kind}: ['Add']` : `{"kind":"${kind}",`);
+      expect(json).toContain(
+        example.isDifference ? `${kind}: { Add: 'TRUE' }` : `{"kind":"${kind}",`,
+      );
 
       const green = node(folder, command, follow(example, folder, red.text));
       expect(green.status, green.text).toBe(0);

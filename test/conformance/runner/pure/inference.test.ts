@@ -121,7 +121,7 @@ describe('a function for each action', () => {
       /^DIVERGENT The code also takes Release\(c2\) when it handles Release\(c1/,
     );
     expect(details).toMatch(/effect of Release\(c1\); Release\(c2\), but Release has an event/);
-    expect(details).toContain("accept: { unasked: ['Release'] },");
+    expect(details).toContain("accept: { unasked: { Release: 'TRUE' } },");
   });
 
   test('blames the code for an exception', async () => {
@@ -214,7 +214,7 @@ describe('an event that counts twice', () => {
     });
 
   test('is no pass, although it equals two steps', async () => {
-    expect((await twice()).details).toContain("accept: { unasked: ['Add'] },");
+    expect((await twice()).details).toContain("accept: { unasked: { Add: 'TRUE' } },");
   });
 
   test('passes once that is accepted', async () => {

@@ -23,7 +23,7 @@ describe('a lock whose queue is too short', () => {
     expect(claim).toMatch(
       /^DIVERGENT The specification takes Acquire\(c3\), but the code does not/,
     );
-    expect(details).toContain("accept: { declined: ['Acquire'] },");
+    expect(details).toContain("accept: { declined: { Acquire: 'TRUE' } },");
   });
 
   test('passes with that line, but not with one for another action', async () => {
@@ -85,13 +85,13 @@ describe('code that gives only some results of a step', () => {
     check(folder, { spec: 'Dice.tla', init: () => ({ x: 0 }), handlers: { Roll }, accept });
 
   test('fails until that is accepted', async () => {
-    expect((await dice({})).details).toContain("accept: { narrowed: ['Roll'] },");
+    expect((await dice({})).details).toContain("accept: { narrowed: { Roll: 'TRUE' } },");
     expect((await dice({ narrowed: ['Roll'] })).claim).toMatch(/^REFINES Checked every/);
   });
 
   test('must then still take the step', async () => {
     const { details } = await dice({ narrowed: ['Roll'] }, (s) => s);
-    expect(details).toContain("declined: ['Roll']");
+    expect(details).toContain("declined: { Roll: 'TRUE' }");
   });
 });
 
@@ -123,7 +123,7 @@ describe('anyBinding with the relation refines', () => {
 
   test('has the same rule, unless it lists its required steps', async () => {
     expect((await counter(3)).claim).toMatch(/^REFINES Checked every/);
-    expect((await counter(2)).details).toContain("accept: { declined: ['Add'] },");
+    expect((await counter(2)).details).toContain("accept: { declined: { Add: 'TRUE' } },");
   });
 
   test('must take every action of the specification, whatever steps it requires', async () => {

@@ -91,7 +91,6 @@ test('an action property must hold for each step of the specification within a s
     protocol: 'M',
     spec: 'M.tla',
     relation: 'refines',
-    accept: { skippable: ['Add'] },
     models: [{ name: 'default', config: 'M.cfg', size: 'default' }],
     code: () => ({
       init: () => [0],

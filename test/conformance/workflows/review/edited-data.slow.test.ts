@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Dial, type Edit, reviewArgs } from './support.ts';
+import { Dial, type Edit, printedAcceptance, reviewArgs } from './support.ts';
 
 const FILES = {
   'stride.js': `import { readFileSync } from 'node:fs';
@@ -17,9 +17,13 @@ test.each<[Edit, string]>([
   expect(JSON.parse(out).verdict).toBe(verdict);
 });
 
-test('a review passes an edit of a data file once that is accepted', async () => {
+test('a review passes an edit of a data file once that is accepted, but no later edit', async () => {
   const dial = new Dial(FILES).commit().edit(['dial.json', '50', '500']);
-  const { code, out } = await dial.run(reviewArgs('HEAD', '--accept', 'unreached=dial.json'));
+  const option = printedAcceptance((await dial.run(reviewArgs('HEAD'))).out);
+  const { code, out } = await dial.run(reviewArgs('HEAD', ...option));
   expect(out).toContain('TESTED');
   expect(code).toBe(0);
+
+  dial.commit().edit(['dial.json', '500', '600']);
+  expect((await dial.run(reviewArgs('HEAD', ...option))).code).toBe(21);
 });

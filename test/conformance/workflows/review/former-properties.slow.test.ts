@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Dial, type Edit, reviewArgs } from './support.ts';
+import { Dial, type Edit, printedAcceptance, reviewArgs } from './support.ts';
 
 const LARGER: Edit = ['Dial.cfg', '4', '7'];
 const WITHOUT_SAFE: Edit = ['Dial.cfg', 'Safe ', ''];
@@ -74,9 +74,20 @@ test('a review shows the path to the violation, and the option that accepts it',
   expect(failed.text).toContain('add --accept weakened=Safe');
   expect(dial.read('out.xml')).toMatch(/<failure.*violates Safe/);
 
-  const accepted = await reviewed(dial, '--accept', 'weakened=Safe');
+  const accepted = await reviewed(dial, ...printedAcceptance(failed.text));
   expect(accepted.text).toContain('CHANGED Safe was removed, and it no longer holds.');
   expect(accepted.code).toBe(0);
+});
+
+test('an accepted edit of a property does not cover the next one', async () => {
+  const dial = new Dial()
+    .commit()
+    .edit(['Dial.cfg', '4', '6'], ['Dial.tla', 'Top == 5', 'Top == 6']);
+  const option = printedAcceptance((await reviewed(dial)).text);
+  expect((await reviewed(dial, ...option)).code).toBe(0);
+
+  dial.commit().edit(['Dial.cfg', '6', '7'], ['Dial.tla', 'Top == 6', 'Top == 7']);
+  expect((await reviewed(dial, ...option)).code).toBe(12);
 });
 
 test.each<[readonly Edit[], string]>([

@@ -87,3 +87,9 @@ export function reviewArgs(...more: readonly string[]): readonly string[] {
   const mutants = more.includes('--quick') ? [] : ['--mutant-seconds', '0'];
   return ['review', '--workers', '1', '--time-limit', '600', '--exit-code', ...mutants, ...more];
 }
+
+/** The option with which a review offers to accept an edit. */
+export function printedAcceptance(out: string): readonly string[] {
+  const [, value = ''] = /--accept\s+(\S+@[0-9a-f]{8})/.exec(out) ?? [];
+  return ['--accept', value];
+}

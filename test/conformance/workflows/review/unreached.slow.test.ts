@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { Dial, type Edit } from './support.ts';
+import { Dial, type Edit, printedAcceptance } from './support.ts';
 
 const KNOB = `export class Knob {
   x = 0;
@@ -157,16 +157,28 @@ test('a renamed file is no gap', async () => {
   expect((await review(project)).out).toMatch(/^UNCHANGED/m);
 });
 
-test('an accepted file passes as tested, and another name accepts nothing', async () => {
+test('an accepted edit passes as tested, and the name of its file accepts nothing', async () => {
   const project = knob(DESCRIPTION);
-  expect((await review(project, '--accept', 'unreached=main.ts')).code).toBe(21);
+  expect((await review(project, '--accept', 'unreached=knob.ts')).code).toBe(21);
+  const option = printedAcceptance((await review(project)).out);
 
-  const { code, out } = await review(project, '--accept', 'unreached=knob.ts', '--json');
+  const { code, out } = await review(project, ...option, '--json');
   expect(JSON.parse(out)).toMatchObject({
     verdict: 'tested',
     unreached: [{ file: 'knob.ts', line: 9, isRemoved: false }, { isRemoved: true }],
   });
   expect(code).toBe(0);
+});
+
+test('an accepted edit may move to another line, but does not cover a later edit', async () => {
+  const project = knob(DESCRIPTION);
+  const option = printedAcceptance((await review(project)).out);
+  project.write({ 'knob.ts': `// A knob.\n${project.read('knob.ts')}` });
+  expect((await review(project, ...option)).code).toBe(0);
+
+  const [file, before, after] = DESCRIPTION;
+  project.commit().edit([file, after, before]);
+  expect((await review(project, ...option)).code).toBe(21);
 });
 
 test('a changed check does not hide an unreached edit', async () => {

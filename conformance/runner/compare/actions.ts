@@ -1,5 +1,5 @@
 /**
- * The actions of the specification that an event may name. A step has the name of its label, and
+ * The actions of the specification that a binding may name. A step has the name of its label, and
  * the names of the definitions that Next has entered on its way there. An action below
  * `\E o \in orders` has no label of its own, so only evaluating it tells which steps it takes.
  */
@@ -13,11 +13,10 @@ import {
   type OpSym,
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy, once, uniqueBy } from '../../support/index.ts';
-import { calledDefinitions, subactionsOf } from '../compare/called.ts';
-import type { SpecState } from '../compare/collector.ts';
-import type { Labels } from '../compare/labels.ts';
-import type { SpecEdge } from '../compare/spec-graph.ts';
-import { fieldName, type Witnesses } from '../compare/witnesses.ts';
+import { calledDefinitions, subactionsOf } from './called.ts';
+import type { SpecState } from './collector.ts';
+import type { Labels } from './labels.ts';
+import { fieldName, type Witnesses } from './witnesses.ts';
 
 /** A label whose steps an action may take. */
 export interface Place extends ActionLabel {
@@ -45,6 +44,13 @@ export interface Action {
 
 /** The value of each parameter and choice in one step. */
 export type Arguments = ReadonlyMap<string, number | undefined>;
+
+/** A step of the specification, without the fingerprints that a search needs. */
+export interface Step {
+  readonly from: Pick<SpecState, 'values'>;
+  readonly label: number;
+  readonly to: Pick<SpecState, 'values'>;
+}
 
 export class Actions {
   private readonly labels: Labels;
@@ -144,8 +150,8 @@ export class Actions {
   argumentsIn(
     action: Action,
     choices: readonly string[],
-    from: SpecState,
-    { label, to }: SpecEdge,
+    from: Step['from'],
+    { label, to }: Omit<Step, 'from'>,
   ): readonly Arguments[] {
     const place = action.places.find((one) => one.label === label);
     if (place === undefined) return [];
@@ -161,7 +167,7 @@ export class Actions {
   }
 
   /** The names by which a reader would call a step. */
-  namesOf(from: SpecState, step: SpecEdge): readonly string[] {
+  namesOf(from: Step['from'], step: Omit<Step, 'from'>): readonly string[] {
     const inner = [...(this.isUnnamed(step.label) ? this.byName.values() : [])].filter(
       (action) => action.isInner && this.argumentsIn(action, [], from, step).length > 0,
     );
