@@ -1,6 +1,6 @@
 /**
- * A fault list contains bugs that real systems had, each as a small edit to a protocol's source. The
- * source has no hooks for them.
+ * A fault list contains bugs that real systems had, each as a small edit to a protocol's source.
+ * The source has no hooks for them.
  */
 import { mapValues, type Tagged } from '../../src/core/index.ts';
 import type { Binding, BoundModel, Plain } from '../runner/index.ts';

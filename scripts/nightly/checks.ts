@@ -1,6 +1,6 @@
 /**
- * Lists the checks of a nightly run. They come from the manifests, the bindings and the fault lists,
- * so a new model needs no entry here.
+ * Lists the checks of a nightly run. They come from the manifests, the bindings and the fault
+ * lists, so a new model needs no entry here.
  */
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

@@ -133,8 +133,8 @@ function inFiles(
 }
 
 /**
- * Plants the bugs of the fault lists. Without `--model`, each bug is tried in its own model, then in
- * the small models, then in the default ones.
+ * Plants the bugs of the fault lists. Without `--model`, each bug is tried in its own model, then
+ * in the small models, then in the default ones.
  * @param program the process that judges mutants
  * @throws StaleMutant, MutationSetupError, TlaError `usage`
  */

@@ -4,7 +4,7 @@
  */
 import { known } from '../../bindings/index.ts';
 import { protocolNames } from '../../explorer/index.ts';
-import type { ReviewedProject } from './request.ts';
+import type { ReviewedProject } from './project.ts';
 
 const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [
   ...equivalent,

@@ -6,8 +6,8 @@ import { bindingsIn, hasName, type Selected } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
 import { allModelsOf, checksOf } from './checks-node.ts';
+import type { ReviewedProject } from './project.ts';
 import type { Repository, Selection } from './repository-node.ts';
-import type { ReviewedProject } from './request.ts';
 import type { ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
 import {

@@ -17,7 +17,8 @@ import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { ModelReview } from './job.ts';
 import type { Plan } from './plan-node.ts';
-import type { ReviewedProject, ReviewRequest, ReviewWatcher } from './request.ts';
+import type { ReviewedProject } from './project.ts';
+import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import { isCode, loadable } from './versions-node.ts';
 
 /** The result for one mutant. */

@@ -4,7 +4,7 @@
  */
 import { join, posix } from 'node:path';
 import { isFile, readTextFile } from '../../support/index-node.ts';
-import type { ReviewedProject } from './request.ts';
+import type { ReviewedProject } from './project.ts';
 import { ENGINE_PACKAGE } from './snapshot-node.ts';
 
 /** The file of bindings in Lockstep's repository. */

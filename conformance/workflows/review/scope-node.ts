@@ -23,8 +23,9 @@ import {
 import { changedDependencies, ranWithInstalled } from './dependencies-node.ts';
 import type { Evidence } from './evidence-node.ts';
 import type { Method, ModelJob } from './job.ts';
+import type { ReviewedProject } from './project.ts';
 import type { Range, Repository } from './repository-node.ts';
-import type { ReviewedProject, ReviewRequest } from './request.ts';
+import type { ReviewRequest } from './request.ts';
 import type { Both, Ready } from './versions-node.ts';
 
 export type ScopeOptions = ReviewRequest & {

@@ -75,7 +75,8 @@ export async function searchModel(
 
 /**
  * The check leaves out changed properties, because the whole specification is checked for them. The
- * same holds with light rigour, where other runs have checked the properties unless a step has changed.
+ * same holds with light rigour, where other runs have checked the properties unless a step has
+ * changed.
  */
 function hasOtherProperties({ compares, after }: ModelJob): boolean {
   return compares.checks || (after.rigour === 'light' && compares.spec);

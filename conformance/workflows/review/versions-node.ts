@@ -13,7 +13,7 @@ import { importBindings, Resolver } from '../../runner/index-node.ts';
 import { decodeText, getOrCompute } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
-import type { ReviewedProject } from './request.ts';
+import type { ReviewedProject } from './project.ts';
 import {
   ENGINE_PACKAGE,
   isInPackage,
