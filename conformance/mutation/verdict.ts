@@ -1,6 +1,6 @@
 /** The verdicts on mutants of code and of specifications. */
 import { TlaError } from '../checker/index.ts';
-import type { Caveat } from '../runner/index.ts';
+import type { Caveat, Stop } from '../runner/index.ts';
 import { fingerprint } from '../support/index.ts';
 
 /** An error that prevents the run from starting. */
@@ -59,6 +59,8 @@ export interface MutantReport {
   readonly violation: Violation | undefined;
   readonly seconds: number;
   readonly message: string | undefined;
+  /** Set if an interruption or the binding's `timeout` has left the mutant undecided. */
+  readonly cause?: Stop['cause'];
   /** The link or command that opens the explorer at the difference. */
   readonly explorer?: string | undefined;
   /** The results for all generated mutants, if this run checked the schemata that contain them. */
@@ -78,7 +80,7 @@ export interface MutantReport {
 /** The report of a mutant that no model has checked. */
 export function untriedReport(
   mutant: { readonly id: string; readonly title: string; readonly control?: true },
-  message?: string,
+  why?: Stop,
 ): MutantReport {
   const { id, title, control = false } = mutant;
   const unmeasured = {
@@ -89,7 +91,7 @@ export function untriedReport(
     states: 0,
     seconds: 0,
   };
-  return { id, title, control, verdict: 'incomplete', ...unmeasured, message };
+  return { id, title, control, verdict: 'incomplete', ...unmeasured, message: undefined, ...why };
 }
 
 /**

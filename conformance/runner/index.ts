@@ -24,6 +24,7 @@ export {
 export { LiveModel } from './adapters/model/model.ts';
 export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
 export { liveModelOf, StatefulSides } from './adapters/model/sides.ts';
+export { isTimeout } from './adapters/pending-work/timeout.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type AnyBinding,

@@ -99,7 +99,7 @@ const MAX_WARNINGS = 10;
 
 export function folderText(run: FolderRun, { colors, reading, quiet }: FolderStyle): string {
   const failed = mostUrgentFirst(run.rows).filter((row) => row.problem !== undefined);
-  const interrupted = failed.filter((row) => row.problem?.message === INTERRUPTED);
+  const interrupted = failed.filter((row) => row.stoppedBy === 'user');
   const failures = failed.filter((row) => !interrupted.includes(row));
   const partial = run.rows.filter(({ testedElsewhere = [] }) => testedElsewhere.length > 0).length;
   const verdict = folderVerdict(run);
@@ -297,7 +297,7 @@ function failureOf({ rows }: FolderRun): Note | undefined {
   if (worst === undefined) return undefined;
 
   const { status } = worst;
-  const isInterrupted = rows.some((row) => row.problem?.message === INTERRUPTED);
+  const isInterrupted = rows.some((row) => row.stoppedBy === 'user');
   const notRun = rows.filter((row) => row.notRun).length;
   const skipped = notRun === 0 ? '' : `${counted(notRun, 'model')} never ran; `;
   if (status !== 'unexpected' && status !== 'error' && isInterrupted)

@@ -20,7 +20,6 @@ import {
   counted,
   EXIT,
   groupBy,
-  INTERRUPTED,
   joinBlocks,
   roundSeconds,
 } from '../../support/index.ts';
@@ -247,7 +246,7 @@ export function generatedText(run: CodeRun, style: PageStyle): string {
   const byId = generatedById(run);
   // The verdict counts the mutants that an interruption has left undecided.
   const remarks = run.reports
-    .filter((r) => r.message !== INTERRUPTED)
+    .filter((r) => r.cause !== 'interrupted')
     .flatMap((r) => generatedRemark(r, byId.get(r.id), style.colors));
   return joinBlocks([run.notes ?? [], remarks, verdictText(codeVerdict(run), style)]);
 }

@@ -10,6 +10,7 @@ import { KeptProgram, withoutProperties } from '../../checker/index.ts';
 import {
   type AnyBinding,
   anyBinding,
+  isTimeout,
   type LockstepProgress,
   type Rigour,
   titleOf,
@@ -211,7 +212,7 @@ export function mutantWorker(
     } catch (error) {
       return {
         isReusable: isReusable(),
-        failure: messageOf(error),
+        failure: { message: messageOf(error), ...(isTimeout(error) && { cause: 'timeout' }) },
         fault: error instanceof Unloadable ? 'unloadable' : 'refused',
       };
     }

@@ -7,6 +7,7 @@ import {
   codeOf,
   constantReader,
   type Divergence,
+  isTimeout,
   type LockstepResult,
   type SearchOptions,
   search,
@@ -23,7 +24,15 @@ import { consequence, type Start } from './consequence.ts';
 export interface Finding
   extends Pick<
     MutantReport,
-    'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer' | 'caveats'
+    | 'by'
+    | 'depth'
+    | 'states'
+    | 'violation'
+    | 'message'
+    | 'shared'
+    | 'explorer'
+    | 'caveats'
+    | 'cause'
   > {
   /** `blind` means that the check found a difference, but the original code has it too. */
   readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
@@ -93,7 +102,8 @@ function judgeTyped<S, A extends Tagged>(
 /** The finding of a search, before a violated property is looked for. */
 export function findingOf(result: LockstepResult): Finding {
   const { states, depth, message, divergence } = result;
-  const common = { states, violation: undefined };
+  const cause = isTimeout(divergence?.error) ? 'timeout' : result.cause;
+  const common = { states, cause, violation: undefined } as const;
   if (divergence === undefined)
     return {
       ...common,

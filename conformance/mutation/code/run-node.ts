@@ -1,9 +1,9 @@
 /** Runs mutants in parallel. Each mutant gets its own copy of the modules. */
 
 import { availableParallelism } from 'node:os';
-import { whyUnproved } from '../../runner/index.ts';
+import { INTERRUPTION, type Stop, whyUnproved } from '../../runner/index.ts';
 import type { ModelChoice } from '../../runner/index-node.ts';
-import { INTERRUPTED, stopwatch, sumOf } from '../../support/index.ts';
+import { stopwatch, sumOf } from '../../support/index.ts';
 import { POLL_MS, Pool, type PoolWorker } from '../../support/index-node.ts';
 import type { BugScenario, Mutant } from '../fault-list.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
@@ -54,12 +54,12 @@ const LIMITS: ChildLimits = { seconds: 1200, megabytes: 3072 };
  */
 export async function runMutants(options: MutationOptions): Promise<readonly MutantReport[]> {
   const { sources, mutants, signal } = options;
-  if (signal.aborted) return mutants.map((mutant) => untriedReport(mutant, INTERRUPTED));
+  if (signal.aborted) return mutants.map((mutant) => untriedReport(mutant, INTERRUPTION));
   // A generated mutant cannot be stale.
   for (const mutant of mutants) if (!('at' in mutant)) compileMutant(sources, mutant);
 
   const perform = async (child: Child, mutant: Mutant): Promise<MutantReport> => {
-    if (signal.aborted) return untriedReport(mutant, INTERRUPTED);
+    if (signal.aborted) return untriedReport(mutant, INTERRUPTION);
     const report = await runMutant(mutant, child, options);
     options.onReport?.(report);
     return report;
@@ -123,8 +123,8 @@ async function runMutant(
       ...reportOf(mutant, findings, seconds(), failure, together !== undefined),
       ...(together && { silence, caveats: findings.flatMap((one) => one.caveats ?? []) }),
     };
-    if (TIMED_OUT.test(report.message ?? ''))
-      return { ...report, verdict: 'incomplete', by: undefined };
+    // A slow host can cause a timeout.
+    if (report.cause === 'timeout') return { ...report, verdict: 'incomplete', by: undefined };
     // A crash depends on the host, so it is not stored even if it kills the mutant.
     if (failure === undefined && report.verdict !== 'incomplete') entry?.keep(report);
     if (fault === 'unloadable') return { ...report, unloadable: true };
@@ -141,14 +141,11 @@ async function runMutant(
     };
   } catch (error) {
     if (!(isGenerated && error instanceof MutationSetupError)) throw error;
-    return { ...untriedReport(mutant, error.message), unloadable: true };
+    return { ...untriedReport(mutant, { message: error.message }), unloadable: true };
   } finally {
     copy?.remove();
   }
 }
-
-/** The message of a call that has reached the binding's `timeout`, which a slow host can cause. */
-const TIMED_OUT = /did not return within the binding's `timeout`/;
 
 /** The failures that kill a generated mutant. */
 const FAULTS = {
@@ -208,7 +205,7 @@ interface ChildLimits {
 /** The result of a job. `failure` explains why the findings may be incomplete. */
 interface ChildOutcome {
   readonly findings: readonly NamedFinding[];
-  readonly failure: string | undefined;
+  readonly failure: Stop | undefined;
   /**
    * Set if the code caused the failure. `refused` means that the check threw, for example because
    * it could not read a state.
@@ -255,7 +252,8 @@ async function runJob(
     if (!isReusable || child.jobs >= MAX_JOBS) await child.kill();
     return { findings, silence, failure, fault };
   }
-  const lost = { findings, silence, failure: ending.message };
+  const failure = ending.k === 'interrupted' ? INTERRUPTION : { message: ending.message };
+  const lost = { findings, silence, failure };
   if (ending.k !== 'crash' && ending.k !== 'memory') return { ...lost, fault: undefined };
   // A timer of an earlier mutant may have caused the crash, so a new process must confirm it.
   if (child.jobs > 1) return runJob(child, job, limits, onProgress);
@@ -273,7 +271,7 @@ export function reportOf(
   mutant: Mutant,
   findings: readonly NamedFinding[],
   seconds: number,
-  failure: string | undefined,
+  failure: Stop | undefined,
   isOriginal: boolean = false,
 ): MutantReport {
   const { id, title } = mutant;
@@ -295,10 +293,10 @@ export function reportOf(
     explorer,
   };
   if (last?.verdict === 'killed')
-    return { ...common, verdict: 'killed', by: last.by, message: last.message };
+    return { ...common, verdict: 'killed', by: last.by, message: last.message, cause: last.cause };
   if (failure !== undefined || last?.verdict !== 'identical') {
-    const message = failure ?? last?.message ?? 'no model was checked';
-    return { ...common, verdict: 'incomplete', by: last?.by, message };
+    const { message = 'no model was checked', cause } = failure ?? last ?? {};
+    return { ...common, verdict: 'incomplete', by: last?.by, message, cause };
   }
   const doubt = findings.map(({ caveats = [] }) => whyUnproved(caveats)).find(Boolean);
   if (control && !isOriginal && doubt !== undefined)

@@ -6,9 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
-import { isDefault, type Limited } from '../../runner/index.ts';
+import { INTERRUPTION, isDefault, type Limited } from '../../runner/index.ts';
 import { type ModelChoice, type Place, packageRoot } from '../../runner/index-node.ts';
-import { counted, INTERRUPTED } from '../../support/index.ts';
+import { counted } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
 import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';
@@ -161,7 +161,7 @@ export async function runSeeded(
   const reports: MutantReport[] = [];
   for (const { faultList, mutants, usual } of selections) {
     if (watcher.signal.aborted) {
-      reports.push(...mutants.map((mutant) => untriedReport(mutant, INTERRUPTED)));
+      reports.push(...mutants.map((mutant) => untriedReport(mutant, INTERRUPTION)));
       continue;
     }
     const sources = await readSources(packageRoot(), faultList);

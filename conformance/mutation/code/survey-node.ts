@@ -5,7 +5,8 @@
  */
 
 import type { Limited } from '../../runner/index.ts';
-import { INTERRUPTED, sumOf } from '../../support/index.ts';
+import { INTERRUPTION } from '../../runner/index.ts';
+import { sumOf } from '../../support/index.ts';
 import type { FaultList, Mutant } from '../fault-list.ts';
 import { type MutantReport, MutationSetupError, untriedReport } from '../verdict.ts';
 import { functionOf, type GeneratedMutant, generate, type Scope } from './generate.ts';
@@ -294,7 +295,7 @@ function spareIfKnown(candidate: Candidate): void {
  * killed it.
  */
 function interruptedReport({ mutant, killed }: Candidate): MutantReport {
-  return killed ?? { ...untriedReport(mutant, INTERRUPTED), reason: mutant.reason };
+  return killed ?? { ...untriedReport(mutant, INTERRUPTION), reason: mutant.reason };
 }
 
 /** Returns the report on a mutant that no model caught, or `undefined` if no model reaches it. */

@@ -350,5 +350,9 @@ function rankOf(path: Path | undefined): number {
 
 /** The report of a mutant before any search. */
 export function undecided(mutant: SpecMutant): SpecReport {
-  return { ...untriedReport(mutant, 'it was not tried'), noticedBy: {}, isExhaustive: false };
+  return {
+    ...untriedReport(mutant, { message: 'it was not tried' }),
+    noticedBy: {},
+    isExhaustive: false,
+  };
 }

@@ -197,7 +197,7 @@ class ModelCheck {
           isRecorded: over !== 'second stage',
           walks: over === 'system' ? walks : undefined,
         }),
-      stopped: (message) => stoppedResult({ message }, this.last),
+      stopped: (why) => stoppedResult(why, this.last),
       onProgress: (counts) =>
         this.onProgress({ ...this.last, ...(counts && { ...counts, seconds: seconds() }) }),
     });

@@ -95,6 +95,8 @@ export interface Divergence {
   readonly codeActions?: readonly unknown[];
   /** For a race that a test sequence has found, the scheduler steps for each call or race. */
   readonly moves?: readonly (readonly unknown[])[];
+  /** Set if a replay of the path alone does not show the difference. */
+  readonly needs?: 'races' | 'search';
   /**
    * The location of the specification's action, and the type of the code's action that is bound to
    * it.

@@ -85,7 +85,7 @@ export interface Violation {
 export interface Stop {
   readonly message: string;
   /** Set if some code treats this reason specially, because no code may read the message. */
-  readonly cause?: 'interrupted' | 'noStep' | undefined;
+  readonly cause?: 'interrupted' | 'noStep' | 'timeout' | undefined;
 }
 
 export const INTERRUPTION: Stop = { message: INTERRUPTED, cause: 'interrupted' };
@@ -144,7 +144,7 @@ export interface LockstepResult extends Pick<Stop, 'cause'> {
   readonly audit?: AuditSummary;
 }
 
-/** A result that can pass between threads. A divergence cannot, because it has a state of the code. */
+/** A result that can pass between threads. A divergence cannot, because it has the code's state. */
 export type PlainResult = Omit<LockstepResult, 'divergence'>;
 
 /** Adds caveats. A result with a reason why it is only a test is no longer complete. */

@@ -16,9 +16,7 @@ import {
   type ModelOptions,
   type TriedOnNode,
 } from '../adapters/model/model.ts';
-import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { StatefulSides } from '../adapters/model/sides.ts';
-import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
 import { withCaveats } from '../compare/result.ts';
 import { type Caveat, isLimit, limits, united, withoutLimit } from '../notes/caveats.ts';
@@ -33,6 +31,7 @@ import {
   summary,
   withoutSkippable,
 } from './index.ts';
+import { needsOf } from './needs.ts';
 import { type Earlier, Probes } from './probes.ts';
 import { type LiveSetting, replayRace, resultFor, runSequences } from './sequences-node.ts';
 import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.ts';
@@ -66,13 +65,13 @@ export class LiveReplayer {
   async run(trace: NamedTrace): Promise<ReplayResult> {
     const { setting, binding } = this;
     const { withoutCopy, races = withoutCopy?.races, concurrency } = binding.live;
-    const description = trace.trace.description ?? '';
-    if (isAboutAllPaths(description))
+    const needs = needsOf(trace.trace);
+    if (needs === 'search')
       return incomplete(
         trace,
         'only a search can show that a call never returns, so run `conform` without a trace',
       );
-    const isRace = trace.trace.moves !== undefined || description.startsWith(IN_A_RACE);
+    const isRace = needs === 'races';
     if (races !== undefined && isRace) return this.other('races', races).run(trace);
     if (isRace && concurrency === undefined)
       return incomplete(

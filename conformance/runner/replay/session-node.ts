@@ -18,9 +18,7 @@ import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
 import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
 import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
-import { IN_A_RACE } from '../adapters/model/race-report.ts';
 import { Steps } from '../adapters/model/steps.ts';
-import { isAboutAllPaths } from '../adapters/model/stuck.ts';
 import { Values } from '../adapters/values/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { type LockstepResult, stoppedResult } from '../compare/result.ts';
@@ -34,6 +32,7 @@ import { Configs } from './configs-node.ts';
 import type { Fit } from './follow.ts';
 import type { NamedTrace, ReplayResult } from './index.ts';
 import { type Configured, ReplayModel } from './model.ts';
+import { needsOf } from './needs.ts';
 import { PlainReplay, type PlainReplayed } from './plain-node.ts';
 import { exceeds32Bits } from './plain-values.ts';
 import { violatedIn } from './properties.ts';
@@ -196,9 +195,7 @@ export class Session {
         `${file.name} has an integer that does not fit into 32 bits, TLC's range. To replay it without the specification, use traceBinding from lockstep-consensus/live`,
       );
     const binding = listed[0]?.about.selected.binding;
-    // The recorded steps alone do not reproduce these findings.
-    const finding = own[0]?.trace.description ?? '';
-    const needsSearch = finding.startsWith(IN_A_RACE) || isAboutAllPaths(finding);
+    const needsSearch = own[0] !== undefined && needsOf(own[0].trace) !== undefined;
     if (
       binding !== undefined &&
       isLive(binding) &&

@@ -359,7 +359,7 @@ function valueText(heap: Heap, value: number | undefined): string {
  * divergence, because a replay compares all successors in every state.
  */
 export function divergenceTrace(variables: readonly string[], divergence: Divergence): ItfTrace {
-  const { kind, path, spec, code, step, message, moves } = divergence;
+  const { kind, path, spec, code, step, message, moves, needs } = divergence;
   const isSingleStep = kind !== 'not-a-stutter' && kind !== 'no-sequence';
   const values = kind === 'initial' ? initialState(spec, code) : spec[0];
   const last =
@@ -367,7 +367,7 @@ export function divergenceTrace(variables: readonly string[], divergence: Diverg
       ? [{ action: step?.action, label: step?.label, values }]
       : [];
   const trace = pathTrace(variables, [...path, ...last], message);
-  return moves === undefined ? trace : { ...trace, moves: JSON.stringify(moves) };
+  return { ...trace, ...(moves && { moves: JSON.stringify(moves) }), ...(needs && { needs }) };
 }
 
 /** Returns an initial state that only one side has. */

@@ -47,7 +47,14 @@ export interface ItfTrace {
   readonly description: string | undefined;
   /** For a race that `conform` has found, the scheduler steps, stored in `#meta.moves`. */
   readonly moves?: string | undefined;
+  /**
+   * Set if the steps alone do not show the difference that `conform` has found: it needs
+   * overlapping calls, or a search of all paths. Stored in `#meta.needs`.
+   */
+  readonly needs?: 'races' | 'search' | undefined;
 }
+
+const NEEDS = ['races', 'search'] as const;
 
 export interface ReadOptions {
   /** The name of the file, for messages. */
@@ -128,6 +135,8 @@ export function openItfTrace(
   const meta = heads.get('#meta');
   const description = member(meta, 'description');
   const moves = member(meta, 'moves');
+  const needed = member(meta, 'needs');
+  const needs = NEEDS.find((one) => needed?.kind === 'string' && needed.value === one);
   const types = typesOf(meta);
   const decode: OpenItf['decode'] = (heap, { modelValues, variables, texts }) => {
     const context: StateContext = {
@@ -148,6 +157,7 @@ export function openItfTrace(
         loop,
         description: description?.kind === 'string' ? description.value : undefined,
         ...(moves?.kind === 'string' && { moves: moves.value }),
+        ...(needs && { needs }),
       };
     } catch (error) {
       heap.sp = mark;
@@ -455,7 +465,8 @@ function writtenAction(
  */
 export function writeItfTrace(trace: ItfTrace, heap: Heap): string {
   const format = { format: 'ITF', 'format-description': FORMAT_URL };
-  const meta = { ...format, description: trace.description, moves: trace.moves };
+  const { description, moves, needs } = trace;
+  const meta = { ...format, description, moves, needs };
   const lines = [
     `  "#meta": ${JSON.stringify(meta)}`,
     `  "vars": ${JSON.stringify(trace.vars)}`,

@@ -57,6 +57,8 @@ import { vacuityOfModel, type Warning } from './vacuity.ts';
 export interface Row {
   /** Set if the run was interrupted before this model started. */
   readonly notRun?: true;
+  /** Set if the user, or the run's limit of time or memory, has stopped the search. */
+  readonly stoppedBy?: 'user' | 'limit';
   readonly config: string;
   /** Undefined if the module or the expectation could not be determined. */
   readonly spec?: string;

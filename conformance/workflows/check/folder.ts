@@ -9,7 +9,7 @@ import {
   modelOfConfig,
   modelsBelow,
 } from '../../runner/index-node.ts';
-import { INTERRUPTED, stopwatch } from '../../support/index.ts';
+import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
 import {
   type Ending,
   MemoryWatchdog,
@@ -22,7 +22,6 @@ import type { NamedModel } from '../names/resolve.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
 import { checkPastDeadlock } from './past-deadlock.ts';
 import type { CheckFlags } from './question.ts';
-import { NO_MEMORY, noTimeText } from './too-large.ts';
 
 /** Without a limit, an infinite model would keep the models behind it from ever starting. */
 const DEFAULT_SECONDS = 600;
@@ -153,6 +152,14 @@ export async function runFolder(
   });
 }
 
+const NO_MEMORY = 'stopped because the memory ran out';
+
+function noTimeText(seconds: number): string {
+  const advice =
+    'To pass after a part of the search, add states N to the expect comment, as in \\* expect: holds (states 1000000)';
+  return `stopped at the time limit of ${grouped(seconds)} s (--time-limit). ${advice}`;
+}
+
 /** Returns a test that picks the job with the most states once the process uses too much memory. */
 function largestJobOver(
   watchdog: MemoryWatchdog,
@@ -181,5 +188,11 @@ function rowOf(job: FolderJob, ending: Ending<Row>, states: number): Row {
     return { ...row, status: 'error', problem: { ...problem, rule: 'internal', message } };
   }
   const message = { interrupted: INTERRUPTED, limit: ending.message, memory: NO_MEMORY }[ending.k];
-  return { ...row, status: 'incomplete', problem: { ...problem, rule: 'incomplete', message } };
+  const stoppedBy = ending.k === 'interrupted' ? 'user' : 'limit';
+  return {
+    ...row,
+    status: 'incomplete',
+    stoppedBy,
+    problem: { ...problem, rule: 'incomplete', message },
+  };
 }

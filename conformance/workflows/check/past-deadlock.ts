@@ -9,9 +9,8 @@
 
 import { ANY_PROPERTY } from '../../runner/index.ts';
 import type { Problem } from '../../runner/index-node.ts';
-import { counted, INTERRUPTED } from '../../support/index.ts';
+import { counted } from '../../support/index.ts';
 import type { FolderJob, Row } from './folder-job.ts';
-import { wasTooLarge } from './too-large.ts';
 
 /**
  * The default limit of the second search. A model that only has to show a deadlock may well be
@@ -101,7 +100,7 @@ function withPastDeadlock(first: Row, second: Row): Row {
       unproved,
       warnings: [...row.warnings, ...reasonsOfGaps(second)],
     };
-  if (isLimit(problem) && !wasTooLarge(second)) {
+  if (isLimit(problem) && second.stoppedBy === undefined) {
     const states = counted(second.counts.distinct ?? 0, 'state');
     const message =
       `the search past the expected deadlock is incomplete, with no violation in ${states}: ${problem.message}. ` +
@@ -139,5 +138,5 @@ function reasonsOfGaps({ gaps = [], warnings }: Row): Row['warnings'] {
  * every machine, unlike the limits of time and memory.
  */
 function isLimit({ rule, message }: Problem): boolean {
-  return rule === 'incomplete' ? message !== INTERRUPTED : /\bOverflow: /.test(message);
+  return rule === 'incomplete' || /\bOverflow: /.test(message);
 }

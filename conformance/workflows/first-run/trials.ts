@@ -8,7 +8,6 @@ import { type ConfigModel, configModel, recordedFor } from '../../runner/index-n
 import { errorRow, type FolderJob, type Row } from '../check/folder-job.ts';
 import { judgedRows, withDecidableGaps } from '../check/judged-rows.ts';
 import { searchSiblings } from '../check/siblings.ts';
-import { wasTooLarge } from '../check/too-large.ts';
 import { withLine } from './config-edits.ts';
 import {
   errorObstacle,
@@ -50,7 +49,7 @@ export interface Trial {
 
 /** Whether the time of the trial ran out, although the model needs no setting. */
 export function isUndecided({ row, open, confirmed }: Trial): boolean {
-  return open.length === 0 && !confirmed.some(isSkip) && row !== undefined && wasTooLarge(row);
+  return open.length === 0 && !confirmed.some(isSkip) && row?.stoppedBy === 'limit';
 }
 
 export async function tryModels(
@@ -196,7 +195,7 @@ function obstacleIn(
     (written.expectation.verdict !== 'holds' || limitsText(written.limits) === '');
   if (row.status === 'unexpected')
     return verdictObstacle(context, draftOf(trial), model, row, isStated);
-  if (!wasTooLarge(row)) return errorObstacle(context, draftOf(trial), row);
+  if (row.stoppedBy !== 'limit') return errorObstacle(context, draftOf(trial), row);
   // A user who has set a limit or expects a violation has already decided how the model ends.
   const isDecided = limitsText(model.limits) !== '' || model.expectation.verdict !== 'holds';
   return isDecided && !isLimited(trial) ? undefined : sizeObstacle(context, model, row);

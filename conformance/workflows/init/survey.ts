@@ -23,6 +23,8 @@ export interface Survey {
   /** The same folder, if `check` would run any configuration in it. */
   readonly models: string | undefined;
   readonly bindings: readonly FoundBinding[];
+  /** True if there are models, and each one is marked skip or slow. */
+  readonly areAllMarked: boolean;
   /** The folders whose `npm test` runs replay tests. */
   readonly tested: readonly string[];
   readonly installation: Installation;
@@ -85,6 +87,7 @@ export function survey(folder: string): Survey {
     root,
     folder: part,
     models: isChecked ? part : undefined,
+    areAllMarked: configs.length > 0 && !isChecked,
     bindings,
     tested: [...new Set(tests.map((one) => one.folder))],
     installation,

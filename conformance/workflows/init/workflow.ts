@@ -33,7 +33,7 @@ export function workflowFor(folder: string, parsed: readonly string[]): Workflow
   if (models === undefined && bindings.length === 0 && parsed.length === 0)
     throw usageError(
       [
-        found.notes.includes(ALL_LEFT_OUT)
+        found.areAllMarked
           ? `There is nothing to check, so no workflow was written. ${ONLY_PARSE}`
           : 'There is nothing to check, because no .cfg file and no binding was found. Nothing was written.',
         ...found.notes,

@@ -12,7 +12,6 @@ import {
 } from '../../mutation/index-node.ts';
 import { titleOf } from '../../runner/index.ts';
 import { isChild } from '../../runner/index-node.ts';
-import { INTERRUPTED } from '../../support/index.ts';
 import { withAbortSignal } from '../../support/index-node.ts';
 import type { Declaration } from './declarations-node.ts';
 import type { ModelReview } from './job.ts';
@@ -200,7 +199,7 @@ function judgedMutant(
     return { ...alive, model: report.models.at(-1), by: report.by?.replace(/^lockstep: /, '') };
   if (reasons.has(id)) return { ...alive, by: reasons.get(id) };
   if (report?.verdict !== 'incomplete') return alive;
-  if (report.message === INTERRUPTED) return { ...alive, isOpen: true };
+  if (report.cause === 'interrupted') return { ...alive, isOpen: true };
   return {
     ...alive,
     untried: report.unloadable

@@ -19,6 +19,7 @@ import { suggestion } from '../../compare/misfit.ts';
 import {
   type LiveFigures,
   type LockstepResult,
+  type Stop,
   stopped,
   withCaveats,
 } from '../../compare/result.ts';
@@ -29,6 +30,7 @@ import type { Driver } from '../contract/contract.ts';
 import { differingField, Unfinished } from '../model/graph.ts';
 import { type Description, LiveModel, NeedsSequences } from '../model/model.ts';
 import { RACES } from '../pending-work/deferred.ts';
+import { isTimeout } from '../pending-work/timeout.ts';
 import { takeLongRuns } from '../sequences/long-runs.ts';
 import { SequenceStage, type StageOptions, type StageResult } from '../sequences/stage.ts';
 import { bindingNotes } from './binding-notes.ts';
@@ -47,7 +49,7 @@ export type Searched = 'system' | 'first stage' | 'second stage';
 export interface LiveCheck extends Omit<StageOptions, 'search' | 'onProgress'> {
   search(started: LiveModel, over: Searched): Coroutine<LockstepResult>;
   /** The result of a check that had to stop. */
-  stopped(why: string): LockstepResult;
+  stopped(why: Stop): LockstepResult;
   /** Called regularly outside of the search. It may throw to interrupt the check. */
   onProgress(counts?: Parameters<StageOptions['onProgress']>[0]): void;
   /** The name of the model, if its paths are to be exported. */
@@ -263,7 +265,9 @@ class Check {
   /** @throws the error, unless it only says that the check cannot go on */
   private *stoppedBy(error: unknown, live: LiveModel): Coroutine<Checked> {
     if (!(error instanceof Unfinished)) throw error;
-    return { live, result: this.options.stopped(yield* reasonOf(live, error)), paths: undefined };
+    const message = yield* reasonOf(live, error);
+    const result = this.options.stopped({ message, ...(isTimeout(error) && { cause: 'timeout' }) });
+    return { live, result, paths: undefined };
   }
 }
 

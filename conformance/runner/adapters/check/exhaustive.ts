@@ -27,7 +27,7 @@ import { confirm, unconfirmed } from '../confirm/confirm.ts';
 import { sampleRoutes } from '../keys/outside.ts';
 import type { Route } from '../model/graph.ts';
 import { LiveModel, type ModelOptions, NeedsSequences } from '../model/model.ts';
-import { firstWaiting, MAY_WAIT } from '../model/stuck.ts';
+import { endlessWaitOf, firstWaiting } from '../model/stuck.ts';
 
 export interface ExhaustiveOptions extends Pick<ModelOptions, 'root' | 'detectsGrowth'> {
   /** Set for random walks, which see only a part of the graph. */
@@ -104,9 +104,10 @@ export class ExhaustiveSearch {
     // Walks may have missed the action that ends a wait.
     const waiting = this.options.walks === undefined ? firstWaiting(graph) : undefined;
     if (waiting === undefined) return false;
-    waiting.edge.failure = {
-      error: `${actionText(waiting.call)} does not return, and no later action ends its wait. ${MAY_WAIT}`,
-    };
+    waiting.edge.failure = endlessWaitOf(
+      actionText(waiting.call),
+      'and no later action ends its wait',
+    );
     return true;
   }
 

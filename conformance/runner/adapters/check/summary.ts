@@ -1,4 +1,6 @@
 /** Says how much the check of a stateful system has shown, and what it has left out. */
+
+import type { Divergence } from '../../compare/findings.ts';
 import {
   type LiveFigures,
   type LockstepResult,
@@ -9,6 +11,7 @@ import { type Caveat, isGapOf, type Limit, limits, limitsIn } from '../../notes/
 import { keyGap } from '../keys/variables.ts';
 import { edgesFrom } from '../model/graph.ts';
 import type { LiveModel } from '../model/model.ts';
+import { EndlessWait } from '../model/stuck.ts';
 
 const NO_KEY = 'the binding has no `key`, so states with equal variables were treated as one';
 const WRONG_KEY: Limit = {
@@ -112,6 +115,11 @@ function notesOn(live: LiveModel, { divergence }: LockstepResult): readonly stri
   ];
 }
 
+function withNeeds({ description }: LiveModel, divergence: Divergence): Divergence {
+  if (divergence.error instanceof EndlessWait) return { ...divergence, needs: 'search' };
+  return description.concurrency === undefined ? divergence : { ...divergence, needs: 'races' };
+}
+
 /** How often the code has taken each action of the specification. */
 function takenBy({ steps, description }: LiveModel, result: LockstepResult): Map<string, number> {
   const isIdentical = description.relation === 'identical';
@@ -165,5 +173,7 @@ export function summarized(live: LiveModel, result: LockstepResult): LockstepRes
     [...result.actions].map(([name, count]) => [name, countOf(live, name, count, taken.get(name))]),
   );
   const untakenSteps = steps.names.filter((name) => taken.get(name) === 0);
-  return withCaveats({ ...result, actions, untakenSteps, live: figures }, caveatsOf(live));
+  const divergence = result.divergence && withNeeds(live, result.divergence);
+  const summary = { ...result, actions, untakenSteps, divergence, live: figures };
+  return withCaveats(summary, caveatsOf(live));
 }

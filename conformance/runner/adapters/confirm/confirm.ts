@@ -49,13 +49,13 @@ export function* confirm(live: LiveModel, divergence: Divergence): Coroutine<Rou
 }
 
 export function unconfirmed(
-  { message }: Divergence,
+  { message, error }: Divergence,
   cause: string = 'the key misses some state, such as a variable of a closure; make all state anew in `create`, and include it in `read` or a `key`',
 ): Unfinished {
   return new Unfinished(
     `a difference (${message}) did not recur on a new system`,
     `The likely cause is that ${cause}`,
-  );
+  ).after(error);
 }
 
 /**

@@ -87,6 +87,8 @@ export interface Failure {
   readonly error: string;
   /** What JavaScript code threw. */
   readonly cause?: unknown;
+  /** Set if another program did not answer in time. */
+  readonly isLate?: true;
 }
 
 /**

@@ -172,9 +172,7 @@ export class ChildDriver implements Driver {
       next.push(...(replies[0]?.next ?? []));
     }
     // Actions that are slow only together are fine. A crash that does not recur must not be lost.
-    return first.error.startsWith(SLOW) || isFailure(state)
-      ? { state, next }
-      : { state: first, next: [] };
+    return first.isLate || isFailure(state) ? { state, next } : { state: first, next: [] };
   }
 
   private async ask(
@@ -275,8 +273,6 @@ function unwrapIntegers(json: string): string {
   return json.replace(/\{"#integer":"(-?\d{16,})"\}/g, '$1');
 }
 
-const SLOW = 'the adapter did not answer';
-
 /** One run of the command. */
 class Child {
   private readonly process: ChildProcessWithoutNullStreams;
@@ -287,7 +283,7 @@ class Child {
   private head = '';
   private tail = '';
   /** Why no more replies will come. */
-  private ending: string | undefined;
+  private ending: Failure | undefined;
   private wake: () => void = () => {};
 
   constructor([program = '', ...args]: readonly string[], cwd: string) {
@@ -342,7 +338,8 @@ class Child {
     const output = `${this.head}${this.tail.length < OUTPUT_LENGTH ? '' : '\n...\n'}${this.tail}`
       .replace(/\p{Surrogate}/gu, '')
       .trim();
-    return { lines, failure: { error: `${this.ending}${output === '' ? '' : `\n${output}`}` } };
+    const error = `${this.ending?.error}${output === '' ? '' : `\n${output}`}`;
+    return { lines, failure: { ...this.ending, error } };
   }
 
   kill(): void {
@@ -362,7 +359,8 @@ class Child {
     }
     clearTimeout(this.limit?.timer);
     const expire = (): void => {
-      if (this.lines.length < this.expected) this.end(`${SLOW} within ${seconds} s`);
+      if (this.lines.length < this.expected)
+        this.end(`the adapter did not answer within ${seconds} s`, { isLate: true });
     };
     this.limit = { seconds, timer: setTimeout(expire, seconds * 1000).unref() };
   }
@@ -389,8 +387,8 @@ class Child {
     this.tail = (this.tail + text.slice(room)).slice(-OUTPUT_LENGTH);
   }
 
-  private end(why: string): void {
-    this.ending ??= why;
+  private end(error: string, more?: Pick<Failure, 'isLate'>): void {
+    this.ending ??= { error, ...more };
     this.wake();
   }
 }

@@ -92,6 +92,12 @@ export class Unfinished extends TlaError {
     this.advice = advice;
     this.between = between;
   }
+
+  /** Keeps the error of the code that has led to this one. */
+  after(cause: unknown): this {
+    this.cause = cause;
+    return this;
+  }
 }
 
 /** The keys grow without bound, or differ between replays. */
@@ -246,7 +252,7 @@ export class Graph {
     throw new Unfinished(`the system is not deterministic: ${path} ${what}`, this.options.advice, [
       route,
       route,
-    ]);
+    ]).after(isFailure(seen) ? seen.cause : undefined);
   }
 
   /** Makes an edge, without adding it to its state. */

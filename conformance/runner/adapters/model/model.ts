@@ -63,7 +63,7 @@ import {
 import { isEndless } from './growth.ts';
 import { Merger, VARIANTS } from './merge.ts';
 import { callerLabels, type HandlerNames, handlerLabels, isOverEmptySet } from './names.ts';
-import { groupMessage, IN_A_RACE, lostCallNote } from './race-report.ts';
+import { groupMessage, lostCallNote } from './race-report.ts';
 import { resultTest } from './result-test.ts';
 import { actionTextIn } from './step-text.ts';
 import {
@@ -592,7 +592,7 @@ export class LiveModel {
       (isOfGroup
         ? groupMessage(calls, this.wouldExplain(s, edge, calls), this.actionText)
         : undefined) ?? message;
-    return this.description.concurrency === undefined ? text : IN_A_RACE + text;
+    return this.description.concurrency === undefined ? text : `in a race, ${text}`;
   }
 
   /**

@@ -6,12 +6,6 @@
 import { BACKGROUND, type Call } from '../contract/contract.ts';
 import type { ActionText } from '../values/action-text.ts';
 
-/**
- * Begins the message of each difference that needs a race. A trace carries that message, and so
- * tells a replay to try races.
- */
-export const IN_A_RACE = 'in a race, ';
-
 /** @param isStateRight true if only the results of the calls are wrong */
 export function groupMessage(
   calls: readonly Call[],

@@ -1,16 +1,14 @@
 /** Finds calls that can never return, for example code that polls a lock that nobody releases. */
-import type { Action } from '../contract/contract.ts';
+import type { Action, Failure } from '../contract/contract.ts';
 import { type Edge, edgesFrom, type Graph } from './graph.ts';
 
-/** Ends the message about a call whose wait no later action ends. */
-export const MAY_WAIT = 'If that is right, start it with `world.calls`';
+/** A finding that needs the whole graph, so that no replay of one path can confirm it. */
+export class EndlessWait extends Error {}
 
-/**
- * True for the message of a finding that needs the whole graph, so that no replay of one path can
- * confirm it.
- */
-export function isAboutAllPaths(message: string): boolean {
-  return message.endsWith(MAY_WAIT);
+/** @param why completes "does not return," */
+export function endlessWaitOf(call: string, why: string): Failure {
+  const error = `${call} does not return, ${why}. If that is right, start it with \`world.calls\``;
+  return { error, cause: new EndlessWait(error) };
 }
 
 /** Returns the first action that leaves a call waiting, of a type whose wait nothing ever ends. */

@@ -7,6 +7,7 @@ import { messageOf } from '../../../support/index.ts';
 import { typedAs } from '../../compare/cast.ts';
 import { awaited, type Coroutine } from '../../compare/coroutine.ts';
 import { Tracker, type Work } from './deferred.ts';
+import { asTimeout } from './timeout.ts';
 
 /** What the runner waits for. */
 export type Caller = 'create' | 'the handler' | 'read' | 'teardown';
@@ -143,7 +144,7 @@ export class Waiter {
       );
 
     const text = `${what} did not return within the binding's \`timeout\` of ${this.seconds} s. ${advice}`;
-    return IF_LATE[what] === NO_LOCK ? new TlaError('config', text) : new Stuck(text);
+    return asTimeout(IF_LATE[what] === NO_LOCK ? new TlaError('config', text) : new Stuck(text));
   }
 }
 

@@ -147,7 +147,7 @@ function about(names: ReadonlySet<string>, text: string, maxNames?: number): rea
   return [{ kind: 'untried', text, names: [...names].sort(), ...(maxNames && { maxNames }) }];
 }
 
-/** The traces of a replay share one driver, so a later trace may try what an earlier one has not. */
+/** The traces of a replay share one driver, so a later trace may lift an earlier one's limit. */
 function untilTried(isPossible: boolean, isTried: boolean, text: string): readonly Limit[] {
   if (isTried) return [{ kind: 'untried', text, isLifted: true }];
   return limits('untried', isPossible && text);

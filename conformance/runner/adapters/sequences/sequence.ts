@@ -20,7 +20,7 @@ export interface SequenceContext {
   readonly sequenceDriver: SequenceDriver;
   readonly oracle: Oracle;
   /** Says why a call must not wait for a later action, or returns undefined if it may. */
-  whyNoWait(call: Action): string | undefined;
+  whyNoWait(call: Action): Failure | undefined;
   /** Called after each segment that was right. */
   onSegment(history: History, sequence: TestSequence): void;
 }
@@ -119,8 +119,8 @@ export class TestSequence implements View {
 
   private withoutHang(step: TakenStep): TakenStep {
     const waits = isFailure(step.seen) ? undefined : step.seen.waits;
-    const error = waits?.map((call) => this.context.whyNoWait(call)).find(Boolean);
-    return error === undefined ? step : { ...step, seen: { error } };
+    const failure = waits?.map((call) => this.context.whyNoWait(call)).find(Boolean);
+    return failure === undefined ? step : { ...step, seen: failure };
   }
 }
 

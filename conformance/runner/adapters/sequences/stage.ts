@@ -35,7 +35,7 @@ import {
 } from '../contract/contract.ts';
 import { Unfinished } from '../model/graph.ts';
 import { LiveModel } from '../model/model.ts';
-import { MAY_WAIT } from '../model/stuck.ts';
+import { endlessWaitOf } from '../model/stuck.ts';
 import { Oracle } from './oracle.ts';
 import { RACE_SHARE, type RaceCoverage, RaceRounds, testSingleCalls } from './rounds.ts';
 import { Halt, SequenceRunner } from './runner.ts';
@@ -248,12 +248,12 @@ export class SequenceStage {
   private waitTest(
     mayWait: ReadonlySet<string> | undefined,
     why: string,
-  ): (call: Action) => string | undefined {
+  ): (call: Action) => Failure | undefined {
     const { walks, route } = this.options;
     const isTested = (walks ?? route) === undefined;
     return (call) =>
       isTested && mayWait?.has(call.type) === false
-        ? `${this.recorded.actionText(call)} does not return, ${why}. ${MAY_WAIT}`
+        ? endlessWaitOf(this.recorded.actionText(call), why)
         : undefined;
   }
 

@@ -278,7 +278,7 @@ describe('the verdict', () => {
       mutant,
       verdicts.map((v, i) => said(v, `model${i}`)),
       1,
-      failure,
+      failure === undefined ? undefined : { message: failure },
     );
 
   it('an undetected mutant is reported as "equivalent" if it is declared harmless, and as "survived" otherwise', () => {

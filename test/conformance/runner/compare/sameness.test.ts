@@ -285,11 +285,9 @@ describe('a collection with too many orders', () => {
 test('code that may depend on the order is checked exhaustively only if every order was tried', () => {
   const free = (size: number) => check({ size, isFree: true, isBad: (order) => order[0] === 2 });
   expect(free(4)).toMatchObject({ complete: true, states: 18, sameness: { formMatters: true } });
-  expect(free(9)).toMatchObject({
-    verdict: 'identical',
-    complete: false,
-    caveats: [{ kind: 'unproved', text: expect.stringContaining('depend on the order') }],
-  });
+  const { verdict, complete, caveats } = free(9);
+  expect([verdict, complete]).toEqual(['identical', false]);
+  expect(limitTexts(caveats, 'unproved').join()).toContain('depend on the order');
 });
 
 describe('two values with equal data', () => {

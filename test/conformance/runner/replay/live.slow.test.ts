@@ -341,9 +341,16 @@ describe.each(['', "replay: 'recorded',"])('the trace of a finding (%s)', (mode)
       [file]: `import { liveBinding } from ${LIVE};\nexport const bank = liveBinding({ ${options} });`,
     });
     expect((await folder.run(['conform', file, '--trace-out', `${file}.itf.json`])).code).toBe(20);
-    expect(await folder.run(['replay', file, `${file}.itf.json`])).toMatchObject({
-      code,
-      out: expect.stringContaining(message),
-    });
+
+    const written = JSON.parse(folder.read(`${file}.itf.json`));
+    // Earlier releases wrote only the description, and a new trace must not depend on it.
+    for (const lacking of [{}, { needs: undefined }, { description: undefined }]) {
+      const meta = { ...written['#meta'], ...lacking };
+      folder.write({ 'saved.itf.json': JSON.stringify({ ...written, '#meta': meta }) });
+      expect(await folder.run(['replay', file, 'saved.itf.json'])).toMatchObject({
+        code,
+        out: expect.stringContaining(message),
+      });
+    }
   });
 });
