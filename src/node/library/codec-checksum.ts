@@ -1,11 +1,11 @@
-import type { Digest, Hash } from '../server/checksums/digester.ts';
+import type { Digest, Hash, Hashes } from '../server/checksums/digester.ts';
 import { cloneJson } from '../server/values/json.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { checksumOf, mix } from './checksum.ts';
 import { deepCopy } from './deep-copy.ts';
 import { unsavable } from './errors.ts';
 import { withKnownValues } from './known-values.ts';
-import type { Codec } from './machine.ts';
+import type { Codec, Outcome } from './machine.ts';
 import { compared } from './same-state.ts';
 import { valueChecksumOf } from './value-checksum.ts';
 
@@ -15,7 +15,7 @@ import { valueChecksumOf } from './value-checksum.ts';
  * A state with fewer values always gets a full checksum, which is cheap and settles a difference at
  * once.
  */
-const SMALL = 1000;
+export const SMALL = 1000;
 
 /** See `Hashes` in digester.ts for `digest`, `exact` and `lenient`. */
 interface ValueHashes {
@@ -69,7 +69,7 @@ export function* hashesOf<T>(value: T, data: unknown, codec: Codec<T>): Steps<Va
 }
 
 /** @param again the hashes of the state as a snapshot would restore it */
-export function digestOf(own: ValueHashes, again: ValueHashes, hasContents: boolean): Digest {
+function digestOf(own: ValueHashes, again: ValueHashes, hasContents: boolean): Digest {
   const hash = (kind: 'digest' | 'exact' | 'lenient'): Hash => ({
     digest: own[kind],
     ...(again[kind] !== own[kind] && { reloaded: again[kind] }),
@@ -82,11 +82,39 @@ export function digestOf(own: ValueHashes, again: ValueHashes, hasContents: bool
   };
 }
 
+/** @param data the result as JSON data */
+function* resultHashes(data: unknown, codec: Codec<unknown> | undefined): Steps<Hashes> {
+  if (codec === undefined) return yield* checksumOf(data, 'plain');
+  const hashes = yield* hashesOf(codec.decode(cloneJson(data)), data, codec);
+  return digestOf(hashes, hashes, codec.contents !== undefined);
+}
+
+export function* outcomeHashes(
+  outcomes: readonly Outcome[],
+  codec: Codec<unknown> | undefined,
+): Steps<Hashes> {
+  let sum = 0;
+  let exact = 0;
+  const lenient = { digest: 0, isNeeded: false, hasContents: codec?.contents !== undefined };
+  for (const { result, rejected, invalid, isApplied } of outcomes) {
+    // The wording of a refusal may change.
+    const isRefused = rejected !== undefined || (invalid !== undefined && isApplied !== true);
+    const hashes: Hashes =
+      result === undefined ? { digest: Number(isRefused) } : yield* resultHashes(result, codec);
+    sum = mix(sum, hashes.digest);
+    exact = mix(exact, (hashes.exact ?? hashes).digest);
+    lenient.digest = mix(lenient.digest, (hashes.lenient ?? hashes).digest) >>> 0;
+    lenient.isNeeded ||= hashes.lenient?.isNeeded === true;
+  }
+  return { digest: sum >>> 0, ...(codec && { exact: { digest: exact >>> 0 }, lenient }) };
+}
+
 /**
  * A state that its codec does not restore still gets a checksum, because its servers go on. They
  * then agree if their decoded copies do, since the lost part may be a mere cache.
  * @param isFull whether to hash the state also as a snapshot would restore it
  * @param lost is told of a part that the codec loses
+ * @param isLossy whether a trial has already shown the codec to be wrong
  * @returns `undefined` if only that codec could hash the state
  * @throws if the codec throws
  */
@@ -95,16 +123,17 @@ export function* checksumWith<S>(
   state: S,
   isFull: boolean,
   lost: (error: Error) => void,
+  isLossy: boolean,
 ): Steps<Digest | undefined> {
   const hasContents = codec.contents !== undefined;
   const data = codec.encode(state);
   const own = yield* hashesOf(state, data, codec);
-  if (!isFull && own.size >= SMALL && own.isReadable)
+  if (!isFull && !isLossy && own.size >= SMALL && own.isReadable)
     return { ...digestOf(own, own, hasContents), isQuick: true };
   const copy = codec.decode(own.isJson ? cloneJson(data) : deepCopy(data));
   const { fault } = compared(state, copy, codec.contents, 'state');
   if (fault !== undefined && own.isJson) lost(unsavable(fault));
-  const isSuspect = fault !== undefined || !own.isJson;
+  const isSuspect = isLossy || fault !== undefined || !own.isJson;
   if (isSuspect && !own.isReadable) return undefined;
   yield;
   const again = yield* hashesOf(copy, codec.encode(copy), codec);

@@ -1,7 +1,8 @@
-import { asGiven, asRecord } from '../../core/assert.ts';
-import { keysOf, setField } from '../server/values/json.ts';
+import { asGiven } from '../../core/assert.ts';
+import { isPlain, keysOf, setField } from '../server/values/json.ts';
 import { isSortedMap, mapOf, rootOf } from '../server/values/sorted-map.ts';
 import type { Tree } from '../server/values/sorted-tree.ts';
+import { Quotas, Schedule } from './schedule.ts';
 
 /**
  * Detects writes to a frozen state, which JavaScript ignores outside strict mode. The user's
@@ -11,16 +12,8 @@ import type { Tree } from '../server/values/sorted-tree.ts';
 
 export const FROZEN = 'the state is frozen: return a changed copy';
 
-/**
- * Strict code throws by itself, and a check can take 30 times as long as the call. So the first
- * calls are checked, the first ones of each kind of command, and a few later ones, until code
- * outside strict mode reads the state. From then on, every call is checked.
- */
-const FIRST_CALLS = 100;
-const FIRST_OF_KIND = 10;
-const MAX_KINDS = 200;
-const MAX_KIND_LENGTH = 200;
-const INTERVAL = 1000;
+/** A state with more keys is probably a table, whose changed keys show no branch. */
+const MAX_KEYS = 50;
 /** A run ends after this many values if only strict code has read them. */
 const MAX_STRICT_READS = 1000;
 
@@ -202,47 +195,45 @@ class Run {
   }
 }
 
-/** Commands of one kind probably take the same branch of `apply`. */
-function kindOf(command: unknown): string {
-  if (typeof command !== 'object' || command === null)
-    return typeof command === 'string' ? command : '';
-  if (Array.isArray(command)) return typeof command[0] === 'string' ? command[0] : '';
-  const { type, kind, op } = asRecord(command);
-  const tag = type ?? kind ?? op;
-  return `${typeof tag === 'object' ? '' : tag} ${Object.keys(command)}`;
+function isRecord(x: unknown): x is Readonly<Record<string, unknown>> {
+  return typeof x === 'object' && x !== null && isPlain(x);
 }
 
-/** Checks the calls of one function of the user. */
+/**
+ * Checks the calls of one function of the user. Strict code throws by itself, so only some calls
+ * are checked until code outside strict mode reads the state. From then on, every call is checked.
+ */
 export class WriteCheck {
   private readonly name: string;
+  private readonly schedule: Schedule;
+  private readonly patterns: Quotas = new Quotas();
   private isSloppy: boolean;
-  private calls = 0;
-  private readonly callsByKind: Map<string, number> = new Map();
+  private hasManyKeys = false;
 
-  constructor(name: string, f: object) {
-    this.name = name;
+  constructor(name: string, f: object, schedule: Schedule = new Schedule(true)) {
+    [this.name, this.schedule] = [name, schedule];
     this.isSloppy = spy === undefined || isKnownToBeSloppy(f);
   }
 
-  /** Counts a call, and returns whether it must be checked. */
-  isDue(state: unknown, command: unknown): boolean {
+  /** Counts a call, and returns whether it must be checked whatever it returns. */
+  isDue(state: unknown, kind: string): boolean {
     if (typeof state !== 'object' || state === null) return false;
-    this.calls += 1;
-    return (
-      this.isSloppy ||
-      this.isOfNewKind(command) ||
-      this.calls <= FIRST_CALLS ||
-      this.calls % INTERVAL === 0
-    );
+    return this.isSloppy || this.schedule.isDue(kind);
   }
 
-  private isOfNewKind(command: unknown): boolean {
-    const { callsByKind } = this;
-    const kind = kindOf(command).slice(0, MAX_KIND_LENGTH);
-    const count = callsByKind.get(kind) ?? 0;
-    if (count >= FIRST_OF_KIND || (count === 0 && callsByKind.size >= MAX_KINDS)) return false;
-    callsByKind.set(kind, count + 1);
-    return true;
+  /**
+   * Whether a call must be checked because of the state that it has returned. Code that changes the
+   * state in place usually returns that same state, and a rare branch often replaces other
+   * properties than the common branch does.
+   */
+  isUnusual(before: unknown, after: unknown, kind: string): boolean {
+    if (before === after) return true;
+    if (this.hasManyKeys || !isRecord(before) || !isRecord(after)) return false;
+    const keys = Object.keys(after);
+    this.hasManyKeys = keys.length > MAX_KEYS;
+    let pattern = kind;
+    for (const key of keys) if (after[key] !== before[key]) pattern += ` ${key}`;
+    return this.patterns.take(pattern);
   }
 
   /**

@@ -59,6 +59,8 @@ export class Lineage<S, C> {
   readonly breaks: readonly number[];
   /** Set once a state has come back changed from its codec, usually with defaults. */
   isChangedByLoading = false;
+  /** The versions whose codec has failed a `CodecTrial`. Their states are not saved any more. */
+  readonly losses: Map<number, Error> = new Map();
   private readonly previews: WeakMap<Box<S>, Box<S>> = new WeakMap();
 
   /** @throws OptionError */

@@ -11,6 +11,7 @@ import { messageOf } from '../server/world/errors.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';
 import { FROZEN, type WriteCheck } from './ignored-writes.ts';
+import { kindOf } from './schedule.ts';
 
 /** A user's state machine, and the execution of its commands. */
 
@@ -33,6 +34,9 @@ import { FROZEN, type WriteCheck } from './ignored-writes.ts';
  * - Other `#private` fields, closures, a `WeakMap`, and accessors outside a class cannot be
  *   compared, and count as lost. Use ordinary properties and methods, or give the codec a function
  *   `contents`, such as `(x) => (x instanceof Queue ? x.toArray() : undefined)`.
+ *
+ * `apply` must not depend on a difference that these rules allow. To test that, the library applies
+ * some commands to the copy of a small state as well.
  */
 export interface Codec<T> {
   encode(value: T): unknown;
@@ -229,13 +233,19 @@ export function tooLong(
     : undefined;
 }
 
+/** The state after a command, and the command's outcome. */
+export type Executed<S> = readonly [Box<S>, Outcome];
+
+/** Executes one encoded command. */
+export type Execute<S> = (box: Box<S>, data: unknown, time: number) => Executed<S>;
+
 /** @throws Error if `apply` throws anything but a RejectedError, or returns no state */
-function execute<S, C>(
+export function execute<S, C>(
   machine: Machine<S, C>,
   box: Box<S>,
   data: unknown,
   time: number,
-): readonly [Box<S>, Outcome] {
+): Executed<S> {
   const { codec } = machine;
   const command = decoded(data, codec?.command);
   let next: Next<S, unknown>;
@@ -263,16 +273,28 @@ function execute<S, C>(
   ];
 }
 
-/**
- * Applies commands until their results are too long for one answer.
- * @param check absent if the state is not frozen
- */
-export function* executeBatch<S, C>(
-  machine: Machine<S, C>,
+/** Like `execute`, for a frozen state. It also throws if it notices an ignored write. */
+export function withWriteCheck<S, C>(machine: Machine<S, C>, check: WriteCheck): Execute<S> {
+  return (box, data, time) => {
+    const kind = kindOf(data);
+    // `apply` may change its command.
+    const copy = check.isDue(box.state, kind) ? cloneJson(data) : undefined;
+    const executed = execute(machine, box, data, time);
+    const [after] = executed;
+    if (after !== box && (check.isUnusual(box.state, after.state, kind) || copy !== undefined))
+      check.repeat(box.state, (view) =>
+        machine.apply(view, decoded(copy ?? data, machine.codec?.command), { time }),
+      );
+    return executed;
+  };
+}
+
+/** Applies commands until their results are too long for one answer. */
+export function* executeBatch<S>(
+  executeOne: Execute<S>,
   before: Box<S>,
   commands: readonly unknown[],
   time: number,
-  check: WriteCheck | undefined,
 ): Steps<{ readonly value: Box<S>; readonly response: readonly Outcome[] }> {
   let value = before;
   let total = 0;
@@ -280,14 +302,7 @@ export function* executeBatch<S, C>(
   for (const data of commands) {
     if (total >= MAX_VALUE) break;
     yield;
-    // `apply` may change its command.
-    const copy = check?.isDue(value.state, data) ? cloneJson(data) : undefined;
-    const [after, outcome] = execute(machine, value, data, time);
-    // Code that changes the state in place usually returns that same state.
-    if (after !== value && (copy !== undefined || after.state === value.state))
-      check?.repeat(value.state, (view) =>
-        machine.apply(view, decoded(copy ?? data, machine.codec?.command), { time }),
-      );
+    const [after, outcome] = executeOne(value, data, time);
     const length = JSON.stringify(outcome.result)?.length ?? 0;
     const invalid = tooLong('result', length);
     response.push(invalid === undefined ? outcome : { invalid, isApplied: true });

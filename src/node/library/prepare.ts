@@ -1,23 +1,26 @@
 import { assert } from '../../core/index.ts';
-import type { Digester, Hashes } from '../server/checksums/digester.ts';
+import type { Digester } from '../server/checksums/digester.ts';
 import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
-import { cloneJson } from '../server/values/json.ts';
-import { runAll, type Steps } from '../server/world/steps.ts';
+import { runAll } from '../server/world/steps.ts';
 import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
-import { checksumOf, mix } from './checksum.ts';
-import { checksumWith, digestOf, hashesOf } from './codec-checksum.ts';
+import { checksumOf } from './checksum.ts';
+import { checksumWith, outcomeHashes } from './codec-checksum.ts';
+import { CodecTrial } from './codec-trial.ts';
 import { InvalidValueError } from './errors.ts';
 import { WriteCheck } from './ignored-writes.ts';
 import { Lineage } from './lineage.ts';
 import {
   type Box,
-  type Codec,
+  type Execute,
+  execute,
   executeBatch,
   type Machine,
   type Outcome,
   tooLong,
+  withWriteCheck,
 } from './machine.ts';
 import { initialText, loaded, loaderOf, saved } from './saving.ts';
+import { Schedule } from './schedule.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
 
@@ -67,17 +70,40 @@ function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): B
   return { ...box, floor: batch.length === 1 && box.version !== version ? box.version : floor };
 }
 
-function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeInSteps'] {
-  const checks = lineage.machines.map(({ apply, codec }) =>
-    codec?.state === undefined ? new WriteCheck('apply', apply) : undefined,
+/** Executes the commands of one version, with the check that suits its state. */
+function checkedExecute<S, C>(
+  lineage: Lineage<S, C>,
+  version: number,
+  checksAll: boolean,
+): Execute<S> {
+  const machine = lineage.at(version);
+  const codec = machine.codec?.state;
+  const schedule = new Schedule(checksAll);
+  if (codec === undefined)
+    return withWriteCheck(machine, new WriteCheck('apply', machine.apply, schedule));
+  // Without checksums, two runs of a command are allowed to differ.
+  if (lineage.at(lineage.latest).digests === false)
+    return (box, data, time) => execute(machine, box, data, time);
+  const trial = new CodecTrial(machine, codec, schedule, (loss) =>
+    lineage.losses.set(version, loss),
   );
+  return (box, data, time) => trial.execute(box, data, time);
+}
+
+function executorOf<S, C>(
+  lineage: Lineage<S, C>,
+  warn: Warn,
+  checksAll: boolean,
+): App<S>['executeInSteps'] {
+  const executes = new Map<number, Execute<S>>();
   let hasWarned = false;
   return function* (before, batch, time) {
     if (headerOf(batch).version < (before.floor ?? 1)) return { value: before, response: [] };
     const box = advanced(before, batch, lineage);
-    const machine = lineage.at(box.version);
-    const check = checks[lineage.machines.indexOf(machine)];
-    const executed = yield* executeBatch(machine, box, batch.slice(1), time, check);
+    const { version = 1 } = box;
+    const executeOne = executes.get(version) ?? checkedExecute(lineage, version, checksAll);
+    executes.set(version, executeOne);
+    const executed = yield* executeBatch(executeOne, box, batch.slice(1), time);
     // A replay has no caller to tell, and a data directory of an earlier release has no checksums.
     const fault = hasWarned
       ? undefined
@@ -92,42 +118,22 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
   };
 }
 
-/** @param data the result as JSON data */
-function* resultHashes(data: unknown, codec: Codec<unknown> | undefined): Steps<Hashes> {
-  if (codec === undefined) return yield* checksumOf(data, 'plain');
-  const hashes = yield* hashesOf(codec.decode(cloneJson(data)), data, codec);
-  return digestOf(hashes, hashes, codec.contents !== undefined);
-}
-
 function digesterOf<S, C>(
   lineage: Lineage<S, C>,
   warn: Warn,
 ): Digester<Box<S>, readonly Outcome[]> {
   return {
     isOn: lineage.at(lineage.latest).digests !== false,
-    *outcome(outcomes, { version }) {
-      const codec = lineage.at(version).codec?.result;
-      let sum = 0;
-      let exact = 0;
-      const lenient = { digest: 0, isNeeded: false, hasContents: codec?.contents !== undefined };
-      for (const { result, rejected, invalid, isApplied } of outcomes) {
-        // The wording of a refusal may change.
-        const isRefused = rejected !== undefined || (invalid !== undefined && isApplied !== true);
-        const hashes: Hashes =
-          result === undefined ? { digest: Number(isRefused) } : yield* resultHashes(result, codec);
-        sum = mix(sum, hashes.digest);
-        exact = mix(exact, (hashes.exact ?? hashes).digest);
-        lenient.digest = mix(lenient.digest, (hashes.lenient ?? hashes).digest) >>> 0;
-        lenient.isNeeded ||= hashes.lenient?.isNeeded === true;
-      }
-      return { digest: sum >>> 0, ...(codec && { exact: { digest: exact >>> 0 }, lenient }) };
-    },
-    *state({ state, version, isLocal }, isFull, lost = () => {}) {
+    outcome: (outcomes, { version }) => outcomeHashes(outcomes, lineage.at(version).codec?.result),
+    *state({ state, version = 1, isLocal }, isFull, lost = () => {}) {
       if (isLocal) return { digest: 0, cost: 0 };
       const codec = lineage.at(version).codec?.state;
       if (codec === undefined) return yield* checksumOf(state, 'frozen');
       try {
-        const found = yield* checksumWith(codec, state, isFull || lineage.isChangedByLoading, lost);
+        const loss = lineage.losses.get(version);
+        if (loss !== undefined) lost(loss);
+        const needsCopy = isFull || lineage.isChangedByLoading;
+        const found = yield* checksumWith(codec, state, needsCopy, lost, loss !== undefined);
         lineage.isChangedByLoading ||= (found?.reloaded ?? found?.lenient?.reloaded) !== undefined;
         return found;
       } catch {
@@ -142,13 +148,20 @@ function digesterOf<S, C>(
   };
 }
 
-/** @throws OptionError, InvalidValueError */
-export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Prepared<S, C> {
+/**
+ * @param checksAll whether to check every command, which is too slow for a real server
+ * @throws OptionError, InvalidValueError
+ */
+export function prepare<S, C>(
+  machine: Machine<S, C>,
+  warn: Warn = () => {},
+  checksAll: boolean = false,
+): Prepared<S, C> {
   const lineage = new Lineage(machine);
   const { latest, oldest } = lineage;
   const initials = lineage.machines.map((one, n) => initialOf(one, latest - n));
   const init: Box<S> = { ...begun(initials[0], lineage), isLocal: true };
-  const executeInSteps = executorOf(lineage, warn);
+  const executeInSteps = executorOf(lineage, warn, checksAll);
   const app: App<S> = {
     machine: {
       init,

@@ -100,6 +100,8 @@ export function* saved<S, C>(
   lineage: Lineage<S, C>,
   see?: (copy: S) => void,
 ): Generator<unknown, undefined> {
+  const loss = lineage.losses.get(version);
+  if (loss !== undefined) throw loss;
   const codec = lineage.at(version).codec?.state;
   const pieces =
     codec === undefined ? split(state, 'state') : savedWith(state, codec, lineage, see).values();

@@ -82,6 +82,26 @@ it('a first call of such a helper is noticed after many commands, in a new kind 
   expect(() => submit('mark')).toThrow(NOTICED);
 });
 
+it('a first call of such a helper is noticed after many commands, if its branch replaces other properties', () => {
+  const apply: Apply = (s, n) => {
+    if (n !== 250) return { state: { ...s, count: n } };
+    mark(s.users);
+    return { state: { ...s, count: n, list: [] } };
+  };
+  expect(run(apply, 249).count).toBe(249);
+  expect(() => run(apply, 250)).toThrow(NOTICED);
+});
+
+it('a test cluster notices a first call of such a helper in any command', async () => {
+  const apply: Apply = (s, n) => {
+    if (n === 150) mark(s.users);
+    return { state: { ...s, count: n } };
+  };
+  const a = createTestCluster({ initial, apply, members: ['a'] }).member('a');
+  for (let n = 1; n < 150; n++) await a.submit(n);
+  await expect(a.submit(150)).rejects.toThrow(NOTICED);
+});
+
 it.each([
   'next.users = { ...s.users, [n]: s.list }',
   'next.users = structuredClone(s.users); next.users[n] = true',

@@ -1,5 +1,5 @@
 /** No log is dropped for a snapshot that does not restore the state. */
-import { freeze } from 'immer';
+import { enableMapSet, freeze, produce } from 'immer';
 import { Map as ImmutableMap, Record as ImmutableRecord, List, OrderedSet } from 'immutable';
 import { describe, expect, it } from 'vitest';
 import { type Codec, createTestCluster, SortedMap } from '../../../../src/node/library/index.ts';
@@ -314,6 +314,30 @@ describe('values with details that no codec restores', () => {
       expect(agree(checksum(state), checksum(other))).toBe(false);
     },
   );
+
+  it('a machine that updates a Map with immer keeps its snapshots if its codec sorts the Map', async () => {
+    enableMapSet();
+    const cluster = createTestCluster({
+      initial: new Map<number, { count: number }>(),
+      apply: (counts, key: number) => ({
+        state: produce(counts, (draft) => {
+          const entry = draft.get(key);
+          if (entry === undefined) draft.set(key, { count: 1 });
+          else entry.count += 1;
+        }),
+      }),
+      codec: {
+        state: {
+          encode: (counts) => [...counts].sort(([a], [b]) => a - b),
+          decode: (rows: [number, { count: number }][]) => new Map(rows),
+        },
+      },
+    });
+    for (const key of [3, 2, 1, 2, 3, 3]) await cluster.member('a').submit(key);
+    await cluster.member('a').snapshot();
+    restart(cluster, ...NAMES);
+    expect((await cluster.settle()).get(3)).toEqual({ count: 3 });
+  });
 
   it('an error with a private field cannot be compared', () => {
     class Coded extends Error {
