@@ -46,7 +46,7 @@ const pure = (model: string, more = '') => `anyBinding({
   }),
 })`;
 
-const REFINES = "relation: 'refines', accept: { skippable: ['Enter', 'Leave'] },";
+const REFINES = "relation: 'refines',";
 
 const twice = (binding: string) =>
   binding.replace("{ type: 'Leave' }]", "{ type: 'Leave' }, { type: 'Leave', back: true }]");

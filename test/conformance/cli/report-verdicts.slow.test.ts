@@ -118,7 +118,7 @@ const CASES: readonly Case[] = [
     label: 'TESTED',
     outcome: 'tested',
     exit: 0,
-    argv: review('--accept', 'unreached=pool.js'),
+    argv: review('--accept', 'unreached=pool.js@3f82d001'),
     edits: [UNREACHED],
     facts: ['Accepted'],
   },

@@ -194,7 +194,7 @@ describe('a binding that maps one code step to several specification steps', () 
     const up = { name: 'Up', parameters: [] };
     const binding = {
       protocol: 'a', part: 'step', relation: 'refines', spec: 'Count.tla', models: [{ name: 'm', config: 'Short.cfg', size: 'default' }],
-      accept: { skippable: ['Jump', 'Stay'], untaken: ['Down'] },
+      accept: { skippable: ['Jump'], untaken: ['Down'] },
       code: () => ({
         init: () => [{ n: 0 }],
         actions: () => [{ type: 'Jump', by: 2 }, { type: 'Stay' }],
