@@ -121,6 +121,19 @@ transcripts('caveats', {
       CONFORM,
     ],
   },
+  'moved-time': {
+    files: STATEFUL,
+    steps: [
+      ['till.mjs', 'deposit() {', 'deposit() {\n    setTimeout(() => {}, 500);'],
+      [
+        'binding.mjs',
+        '(till) => till.withdraw()',
+        '(till, _, world) => (till.withdraw(), world.advance(500))',
+      ],
+      option('concurrency: 1'),
+      CONFORM,
+    ],
+  },
   'recorded-replay': {
     files: STATEFUL,
     steps: [option("replay: 'recorded'"), `${REPLAY} traces`],

@@ -10,6 +10,10 @@ const WRONG_AMOUNT: Edit = ['till.mjs', 'this.balance -= 1', 'this.balance = 0']
 
 transcripts('endings', {
   'no-step-of-a-reducer': { files: REDUCER, steps: [NO_STEP, CONFORM, WALKS] },
+  'no-step-of-any-binding': {
+    files: LOCK_FILES,
+    steps: [['Lock.cfg', '{alice, bob}', '{}'], `${CONFORM} --json`],
+  },
   'no-step-of-a-system': { files: STATEFUL, steps: [NO_STEP, CONFORM, `${CONFORM} --json`] },
   'initial-state': {
     files: STATEFUL,

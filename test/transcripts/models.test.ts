@@ -33,6 +33,10 @@ transcripts('several-models', {
   'conform-pass': { files: withModels(REDUCER), steps: [CONFORM, `${CONFORM} --json`] },
   'conform-divergence': { files: withModels(STATEFUL), steps: [WRONG_ABOVE_ONE, CONFORM] },
   'conform-limit': { files: withModels(REDUCER), steps: [`${CONFORM} --max-states 3`] },
+  'conform-large-model': {
+    files: withModels(REDUCER),
+    steps: [['binding.mjs', 'walks: { count: 3, depth: 10 }', "size: 'large'"], CONFORM],
+  },
   'shards-pass': { files: withModels(STATEFUL), steps: [...SHARDS, 'merge --json'] },
   'shards-divergence': { files: withModels(STATEFUL), steps: [WRONG_ABOVE_ONE, ...SHARDS] },
   'shards-gap': { files: withModels(REDUCER), steps: [...NEVER_WITHDRAWS, ...SHARDS] },

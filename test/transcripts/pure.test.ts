@@ -34,6 +34,15 @@ transcripts('any-binding', {
     files: LOCK_FILES,
     steps: [`${CONFORM} --max-states 3`, `${CONFORM} --max-states 3 --json`],
   },
+  'conform-gap': {
+    files: LOCK_FILES,
+    steps: [
+      ['Lock.tla', '/\\ holder = c\n', '/\\ holder = c /\\ c \\in waiting\n'],
+      ['lock.mjs', 's.holder !== c)', 's.holder !== c || !s.waiting.includes(c))'],
+      CONFORM,
+    ],
+  },
+  'review-limit': { files: LOCK_FILES, steps: [RENAMED, `${REVIEW} --max-states 4 --exit-code`] },
   'walks-pass': { files: LOCK_FILES, steps: [WALKS, `${WALKS} --json`] },
   'walks-divergence': { files: LOCK_FILES, steps: [TAKES_HELD, WALKS] },
   'replay-pass': { files: LOCK_FILES, steps: [GENERATE, `${GENERATE} --json`] },

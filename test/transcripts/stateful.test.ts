@@ -1,4 +1,4 @@
-/** Bindings of code with state: in this process, in a child process, and without a specification. */
+/** Bindings of code with state: in this process, in a child process, and for traces only. */
 import { CONFORM, GENERATE, REPLAY, REVIEW, WALKS } from './commands.ts';
 import { ASYNC, CHILD, option, STATEFUL, TRACES_ONLY } from './projects.ts';
 import { type Edit, transcripts } from './transcript.ts';

@@ -34,13 +34,6 @@ describe("the step's name", () => {
 });
 
 describe('See it', () => {
-  it('the command has only what the page cannot find out', async () => {
-    const { out } = await shelfProject(NO_GUARD).run(CONFORM);
-    expect(out).toMatch(
-      /explore Shelf\.tla --at 0\.0:\w{16} --differs 'code-only:Lend\("atlas"\)' --code shelf\.mjs:4 --open\n/,
-    );
-  });
-
   it("the command keeps the code's result, and a configuration of another name", async () => {
     const folder = shelfProject(['shelf.mjs', 'count += 1', 'count += 2']);
     folder.write({ 'Other.cfg': folder.read('Shelf.cfg') });

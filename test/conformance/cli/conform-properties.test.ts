@@ -41,13 +41,6 @@ const temporal = (formula: string, property: string): readonly string[] => [
 ];
 
 describe('a temporal property', () => {
-  it('is listed as checked if it holds', async () => {
-    const { code, out } = await conform(temporal('Fair', 'Wraps'));
-    expect(code, out).toBe(0);
-    expect(out).toMatch(/\nChecked +property Wraps, in all behaviours of the specification\n/);
-    expect(out).toMatch(/\nNot checked +deadlock\n/);
-  });
-
   it.each([
     ['Spec', 'Wraps', [], 'stays in its last state forever'],
     ['Fair', 'Rests', [], 'returns to its initial state and repeats forever'],

@@ -31,7 +31,6 @@ const binding = {
   models: [
     { name: 'default', config: 'Count.cfg', size: 'default' },
     { name: 'large', config: 'Large.cfg', size: 'large' },
-    { name: 'still', config: 'Still.cfg', size: 'large' },
   ],
   code: (constant) => ({
     init: () => [{ n: 0 }],
@@ -58,7 +57,6 @@ function write(code: string = CODE, binding: string = BINDING): string {
     'Count.tla': SPEC,
     'Count.cfg': 'CONSTANT Max = 4\nINIT Init\nNEXT Next\n',
     'Large.cfg': 'CONSTANT Max = 9\nINIT Init\nNEXT Next\n',
-    'Still.cfg': 'CONSTANT Max = 0\nINIT Init\nNEXT Next\n',
   });
   return `binding${runs}.mjs`;
 }
@@ -102,54 +100,6 @@ function forget(trace: string | null | undefined): void {
 }
 
 describe('conforming code', () => {
-  test('`conform --json` reports the verdict "identical" if the code matches the specification', async () => {
-    const { code, document } = await json([write()]);
-    expect(code).toBe(0);
-    const seconds = expect.any(Number);
-    const actions = { Up: 7, Down: 4 };
-    expect(document).toMatchObject({
-      verdict: 'identical',
-      models: [
-        {
-          name: 'count/default',
-          verdict: 'identical',
-          complete: true,
-          states: 5,
-          transitions: 11,
-          depth: 3,
-          actions,
-          seconds,
-        },
-      ],
-    });
-  });
-
-  test('when the code matches the specification, `conform` gives the bounds and the number of states compared', async () => {
-    const { code, out } = await folder.run(['conform', write()]);
-    expect(code).toBe(0);
-    expect(out.trimEnd().split('\n')).toEqual([
-      'Model        count/default',
-      'Bounds       Max = 4',
-      'Compared     all 5 reachable states and 11 transitions',
-      expect.stringMatching(/^Audited +5 states/),
-      "Assumed      only a state's data matters, not object identity, hidden fields or outer variables",
-      'Not checked  deadlock',
-      expect.stringMatching(/^Not run +2 models/),
-      expect.stringMatching(/^To check +lockstep check binding\d+\.mjs$/),
-      expect.stringMatching(/^Repeat +lockstep conform/),
-      '',
-      'IDENTICAL  Checked every state within these bounds: specification and code take the same steps.',
-    ]);
-  });
-
-  test('conform prints how often each action was taken only with --verbose', async () => {
-    const binding = write();
-    const short = await folder.run(['conform', binding, '--workers', '1']);
-    expect(short.out).not.toMatch(/^action/m);
-    const long = await folder.run(['conform', binding, '--workers', '1', '--verbose']);
-    expect(long.out).toMatch(/\naction +count\/default\nUp +7\nDown +4\n/);
-  });
-
   test('conform summarizes many models in one line per protocol, unless --verbose is given', async () => {
     const models = Array.from(
       { length: 13 },
@@ -236,35 +186,6 @@ describe('divergent code', () => {
 });
 
 describe('incomplete runs', () => {
-  test('`conform` exits with code 21 instead of passing if --max-states cuts the comparison of code and specification short', async () => {
-    const { code, document } = await json([write(), '--max-states', '2']);
-    expect(code).toBe(21);
-    expect(document).toMatchObject({
-      verdict: 'incomplete',
-      message: 'count/default: the limit of 2 states was reached',
-    });
-    expect(document.models[0]?.complete).toBe(false);
-  });
-
-  test('`conform` exits with code 21 instead of passing if no action is ever enabled, because no step was compared', async () => {
-    const { code, document } = await json([write(), '--model', 'still']);
-    expect(code).toBe(21);
-    expect(document.models[0]).toMatchObject({
-      verdict: 'incomplete',
-      message: 'no step was compared',
-    });
-  });
-
-  test("`conform` exits with code 21 instead of passing if one of the specification's actions was never taken", async () => {
-    const file = write();
-    folder.write({ 'Count.tla': SPEC.replace('n > 0', 'n > 99') });
-    folder.write({ [`code${runs}.mjs`]: CODE.replace('s.n > 0', 's.n > 99') });
-    const { code, out } = await folder.run(['conform', file]);
-    expect(code).toBe(21);
-    expect(out).toContain("accept: { untaken: ['Down'] },");
-    expect(out).toContain('INCOMPLETE  Not checked: Down, which no model of count takes.');
-  });
-
   test('`conform` exits with code 21 instead of passing if Ctrl-C interrupts it', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
@@ -296,12 +217,6 @@ describe('simulate', () => {
     expect(again.document.models).toEqual(
       first.document.models.map((m) => ({ ...m, seconds: expect.any(Number) })),
     );
-  });
-
-  test('conform --mode simulate finds a bug planted in the code', async () => {
-    const { code, document } = await json([write(WRONG), '--mode', 'simulate', '--seed', '1']);
-    forget(document.models[0]?.divergence?.trace);
-    expect(code).toBe(20);
   });
 });
 
@@ -349,21 +264,6 @@ describe('replay', () => {
     );
   });
 
-  test('replay rejects a trace with an altered state, and names that state', async () => {
-    const file = write();
-    await check();
-    const name = 'traces/behaviour-2.itf.json';
-    const trace: { states: { n: unknown }[] } = JSON.parse(folder.read(name));
-    Object.assign(trace.states[4] ?? {}, { n: { '#bigint': '99' } });
-    folder.write({ [name]: JSON.stringify(trace) });
-    const { code, out } = await folder.run(['conform', file, '--traces', 'traces']);
-    expect(code).toBe(20);
-    expect(out).toMatch(
-      /traces\/behaviour-2\.itf\.json: \w+(\(\d\))? does not lead to state 5 of the trace \(line \d+, ITF index 4\)\n/,
-    );
-    expect(out).toMatch(/ {2}n: the trace 99, \w+(\(\d\))? \d\n/);
-  });
-
   test.each([
     ['truncated', (text: string) => text.slice(0, 200), /it may be truncated|may be truncated/],
     ['empty', () => '', /the file is empty/],
@@ -386,14 +286,6 @@ describe('replay', () => {
       expect(out + err).not.toMatch(/\n\s+at /);
     },
   );
-
-  test('replaying a trace with only an initial state does not pass, because no step was compared', async () => {
-    const file = write();
-    folder.write({ 'one.itf.json': '{"vars":["n"],"states":[{"n":0}]}' });
-    const { code, out } = await folder.run(['conform', file, '--traces', 'one.itf.json']);
-    expect(code).toBe(21);
-    expect(out).toContain('one.itf.json: the trace has no step, so nothing was compared');
-  });
 });
 
 test.each(['1', '2'])(

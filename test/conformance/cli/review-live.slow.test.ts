@@ -165,12 +165,6 @@ describe('a child process', () => {
     expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain('\nTESTED');
   });
 
-  test('if an external program contradicts the specification, `review` shows the rule and the changed function', async () => {
-    expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(
-      /disagree on Reset.*Reset == x = 3.*adapter.cjs:2 \(changed\).*\+ const act/s,
-    );
-  });
-
   test('if the implementation is an external program on another git branch, `review` asks the user to check out that branch', async () => {
     git('checkout', '-b', 'other');
     edit(earlier);

@@ -123,20 +123,6 @@ describe('a change of the code', () => {
     expect(await mutants('600')).not.toEqual([]);
   });
 
-  test('`review --exit-code` exits with code 21 instead of passing if --max-states cuts the search short', async () => {
-    const { out, code } = await reviewed(
-      'src/counter.ts',
-      's.count + k > limit',
-      'limit < k + s.count',
-      '--max-states',
-      '4',
-      '--exit-code',
-    );
-    expect(code).toBe(21);
-    expect(out).toContain('INCOMPLETE');
-    expect(out).toContain('Partly explored: counter/default (');
-  });
-
   test('review checks no model if only a comment changed', async () => {
     const { out } = await reviewed('src/counter.ts', '/**', '/** Indeed:');
     expect(out).toContain('No model runs anything that changed');
