@@ -18,7 +18,6 @@ import {
 } from '../notes/gaps.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { Actions, type Step } from './actions.ts';
-import { type AnyBinding, titleOf } from './binding.ts';
 import { AcceptedAction, usableIn } from './conditions.ts';
 import type { SpecSteps } from './spec-steps.ts';
 
@@ -44,18 +43,17 @@ export class Departures {
   private readonly entries: ReadonlyMap<Departure, readonly AcceptedAction[]>;
   private readonly seen: Map<string, Unchecked> = new Map();
 
-  /** @throws BindingError if a condition is invalid */
-  constructor(labels: SpecSteps, binding?: Pick<AnyBinding, 'protocol' | 'part' | 'accept'>) {
-    const accepted = binding?.accept ?? {};
+  /** @param binding the title of the binding @throws BindingError if a condition is invalid */
+  constructor(labels: SpecSteps, binding: string = '', accepted: Accepted = {}) {
     this.accepted = accepted;
     this.labels = labels;
     this.actions = once(() => new Actions(labels, labels.witnesses));
 
     // Another model of the binding may have the action.
     const entries = listedAcceptances(accepted).flatMap(({ of, name, condition }) => {
-      if (binding === undefined || !isDeparture(of)) return [];
+      if (!isDeparture(of)) return [];
       const action = this.actions().get(name);
-      const entry = { binding: titleOf(binding), of, name, condition };
+      const entry = { binding, of, name, condition };
       return action ? new AcceptedAction(entry, action, this.actions(), labels.program.model) : [];
     });
     this.entries = groupBy(entries, ({ entry }) => entry.of);

@@ -79,7 +79,7 @@ export class DeclaredSides<S, A extends Tagged> extends MappedSides<S, A> implem
     this.told = new ToldChoices(this, binding.accept?.unmatched);
     const listsRequired = refines && this.refinement.owed !== undefined;
     this.skippable = listsRequired ? new Skippable('owed') : undefined;
-    this.departures = new Departures(this, binding);
+    this.departures = new Departures(this, titleOf(binding), binding.accept);
   }
 
   prepare(): Coroutine<void> {

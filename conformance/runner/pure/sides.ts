@@ -17,7 +17,7 @@ import {
 import { getOrCompute, once } from '../../support/index.ts';
 import type { PartCombiner, PartValue } from '../compare/abstraction.ts';
 import { Actions } from '../compare/actions.ts';
-import { type AnyBinding, isNotWritten } from '../compare/binding.ts';
+import { type AnyBinding, isNotWritten, titleOf } from '../compare/binding.ts';
 import { type TlaValue, tlaValue, typedAs } from '../compare/cast.ts';
 import { Choices } from '../compare/choices.ts';
 import { CodeHash, type CodeKey, mix } from '../compare/code-hash.ts';
@@ -138,7 +138,7 @@ export class InferringSides extends SpecSteps implements Inferring {
     };
     this.code = code;
     this.purity = new Purity(binding.protocol, code, this.hash, 'step');
-    this.departures = new Departures(this, binding);
+    this.departures = new Departures(this, titleOf(binding), binding.accept);
     this.choices = new Choices(setting.program);
     this.told = new ToldChoices(this, binding.accept?.unmatched);
     this.setting = setting;

@@ -171,7 +171,7 @@ function taskOf({ walks, maxStates, depth = DEPTH, seed }: ExpectOptions): Searc
     : { mode: 'simulate', walks, depth, seed: seed ?? anySeed() };
 }
 
-/** The full reports of all problems, except those of gaps and acceptances, which the verdict lists. */
+/** The full reports of all problems. The verdict lists the gaps and the unused acceptances. */
 function problemTexts(report: ConformReport): readonly string[] {
   const { task, verdict } = report;
   // A divergence ends the search early, so missing coverage is not reported with it.
