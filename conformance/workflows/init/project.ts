@@ -95,7 +95,7 @@ function basicRaftFiles(): readonly ProjectFile[] {
     path,
     text: readTextFile(join(packageRoot(), from))
       .replace("'../core/index.ts'", `'${OWN}/core'`)
-      .replace("'../../runner/index.ts'", `'${OWN}/conformance'`)
+      .replace("'../../index.ts'", `'${OWN}/conformance'`)
       .replaceAll("'../../../src/", "'./src/"),
   });
   const models = readdirSync(join(packageRoot(), 'spec/basic/models'))
