@@ -189,10 +189,11 @@ describe('the order of two trace files does not change what was not tried', () =
   folder.write({
     ...module(
       'Far',
-      "VARIABLE x\nInit == x = 0\nAdd == x < 9 /\\ x' = x + 1\nLook == UNCHANGED x\nNext == Add \\/ Look",
+      "VARIABLE x\nInit == x = 0\nAdd == x < 80 /\\ x' = x + 1\nLook == UNCHANGED x\nNext == Add \\/ Look",
     ),
     'short.json': upTo(1),
-    'long.json': upTo(8),
+    // The random calls before a replay must not get this far.
+    'long.json': upTo(72),
   });
 
   async function notTried(file: string, handlers: string): Promise<readonly string[]> {
@@ -200,7 +201,7 @@ describe('the order of two trace files does not change what was not tried', () =
       [file]: `import { liveBinding } from ${JSON.stringify(api)};
 export const far = liveBinding({
   spec: 'Far.tla',
-  create: (_, { wrap }) => ({ x: 0, db: wrap('db', { save(x) { if (x > 6) throw new Error('full'); } }) }),
+  create: (_, { wrap }) => ({ x: 0, db: wrap('db', { save(x) { if (x > 70) throw new Error('full'); } }) }),
   handlers: { ${handlers} },
   read: ({ x }) => ({ x }),
 });`,
@@ -216,12 +217,13 @@ export const far = liveBinding({
   }
 
   test('if only the long one sets a timer', async () => {
-    const handlers = 'Add(s) { if (s.x < 9 && ++s.x === 7) setTimeout(() => {}, 100); }, Look() {}';
+    const handlers =
+      'Add(s) { if (s.x < 80 && ++s.x === 71) setTimeout(() => {}, 100); }, Look() {}';
     expect(await notTried('timer.mjs', handlers)).toContain('late timers (`lateTimers`)');
   });
 
   test('if only the long one has results of a second action', async () => {
-    const handlers = 'Add(s) { if (s.x < 9 && ++s.x > 6) return s.x; }, Look: (s) => s.x';
+    const handlers = 'Add(s) { if (s.x < 80 && ++s.x > 70) return s.x; }, Look: (s) => s.x';
     expect(await notTried('results.mjs', handlers)).toEqual([
       'comparing the results of Add, Look with the specification (`returns`)',
     ]);
@@ -229,7 +231,7 @@ export const far = liveBinding({
 
   test('if a wrapped call fails only in the long one', async () => {
     const handlers =
-      'async Add(s) { if (s.x < 9) await s.db.save(++s.x).catch(() => {}); }, Look() {}';
+      'async Add(s) { if (s.x < 80) await s.db.save(++s.x).catch(() => {}); }, Look() {}';
     expect((await notTried('failure.mjs', handlers)).join()).not.toContain('failures');
   });
 });
