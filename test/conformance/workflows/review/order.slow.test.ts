@@ -28,7 +28,7 @@ export const desk = anyBinding({
   protocol: 'desk',
   spec: 'Desk.tla',
   relation: '${isFree ? 'refines' : 'identical'}',
-  accept: { narrowed: ['Serve'] },
+  accept: { narrowed: [${isFree ? "'Serve'" : ''}] },
   models: [{ name: 'one', config: 'Desk.cfg', size: 'default' }],
   code: () => ({
     init: () => [{ waiting: new Set(), served: 0 }],
