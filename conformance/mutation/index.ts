@@ -2,7 +2,6 @@
 
 export { filesOf, mutate, StaleMutant } from './edit.ts';
 export {
-  anySubject,
   type Bound,
   type BugReport,
   type BugScenario,
