@@ -141,7 +141,9 @@ describe('an edit outside the protocols', () => {
     const { code, out } = await review(project, '--json');
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'unreached',
-      gaps: [{ name: 'src/replica/loop.ts' }, { name: readers }],
+      gaps: ['src/replica/loop.ts', readers].map((file) => ({
+        name: expect.stringMatching(`^${file}@[0-9a-f]{8}$`),
+      })),
     });
     expect(code).toBe(21);
   });
