@@ -41,6 +41,7 @@ import type { Sides } from '../compare/sides.ts';
 import { UnfitValue } from '../compare/unfit-value.ts';
 import { sidesOf } from '../kinds.ts';
 import { withAcceptance } from '../notes/caveats.ts';
+import type { Acceptance } from '../notes/gaps.ts';
 import { acceptanceOf } from '../project/acceptance.ts';
 import type { Selected } from '../project/project.ts';
 import { testWide, type WideOptions } from '../wide/test-node.ts';
@@ -138,12 +139,13 @@ class ModelCheck {
     }));
     const { selected, cwd = process.cwd() } = this.loaded;
     const coverage = this.program?.coverage();
+    const inBinding = (): Acceptance => acceptanceOf(selected.binding, cwd);
     const caveats = [
-      ...withAcceptance(result.caveats, () => acceptanceOf(selected.binding, cwd)),
+      ...withAcceptance(result.caveats, inBinding),
       // If the code only refines, a state that only the specification reaches may test it.
       ...(selected.binding.relation === 'refines' && !result.inferred?.isOneToOne
         ? []
-        : untestedGaps(result.properties, this.loaded.model, cwd)),
+        : untestedGaps(result.properties, this.loaded.model, cwd, result.choices && inBinding())),
     ];
     return { result: { ...result, caveats, ...(coverage && { coverage }) }, paths };
   }

@@ -11,7 +11,7 @@ type Place = 'binding' | 'config' | 'option' | 'own';
 export const GAP_KINDS = {
   // check
   untaken: ['binding', 'config', 'option'],
-  vacuous: ['own', 'option'],
+  vacuous: ['binding', 'own', 'option'],
   mistranslated: ['config', 'option'],
   merged: ['config', 'option'],
   unchecked: ['config', 'own', 'option'],

@@ -172,6 +172,34 @@ LastStep == [][x' = 0 => x = 2]_x`;
     );
   });
 
+  it('lets the binding accept a property that only a result which the code leaves out would test', async () => {
+    const project = new Folder();
+    onTestFinished(() => project.remove());
+    const binding = (accept: string) => `import { liveBinding } from ${JSON.stringify(LIVE.href)};
+      export const die = liveBinding({
+        spec: 'Die.tla',
+        create: () => ({ x: 0 }),
+        handlers: { Roll(die) { die.x = 1; } },
+        read: ({ x }) => ({ x }),
+        ${accept}
+      });`;
+    const die = String.raw`Init == x = 0
+Roll == x' \in {1, 2}
+Next == Roll
+High == x = 2 => x > 0`;
+    project.write({
+      ...spec('Die', die, 'INIT Init NEXT Next INVARIANT High'),
+      'binding.mjs': binding(''),
+    });
+    const open = await project.run(['conform', '--workers', '1']);
+    const [line = ''] = /accept: \{ vacuous.*/.exec(open.out) ?? [];
+    expect([open.code, line]).toEqual([21, "accept: { vacuous: ['High'] },"]);
+
+    project.write({ 'accepting.mjs': binding(line) });
+    expect((await project.run(['conform', 'accepting.mjs', '--workers', '1'])).code).toBe(0);
+    expect((await project.run(['check', 'Die.tla'])).code).toBe(0);
+  });
+
   it.each([
     ['x = 2 => UNCHANGED x', '', 0],
     ['x = 3 => UNCHANGED x', '', 21],
