@@ -7,6 +7,7 @@
  *
  * Tests: test/conformance/runner/pure/conditions.test.ts.
  */
+import { nearest } from '../../checker/index.ts';
 import { groupBy, once } from '../../support/index.ts';
 import {
   type Accepted,
@@ -19,6 +20,7 @@ import {
 import type { Unchecked } from '../notes/notes.ts';
 import { Actions, type Step } from './actions.ts';
 import { AcceptedAction, usableIn } from './conditions.ts';
+import { didYouMean } from './misfit.ts';
 import type { SpecSteps } from './spec-steps.ts';
 
 const TEXTS: Readonly<Record<Departure, (name: string) => string>> = {
@@ -136,6 +138,12 @@ export class Departures {
     if (refusal !== undefined) return `${refusal} here`;
 
     const name = this.nameOf(step);
+    const misspelt = listedAcceptances(this.accepted).find(
+      (one) => one.of === of && !this.actions().get(one.name) && nearest(one.name, [name]),
+    );
+    if (misspelt !== undefined)
+      return `\`${of}\` lists ${misspelt.name}, which this model does not have${didYouMean(name)}`;
+
     const acceptance = { syntax: 'binding', where: '', accepted: this.accepted } as const;
     const lines = acceptingLines([{ of, name, acceptance }]).flatMap((place) => place.lines);
     const names = usableIn(this.actions().get(name), this.actions());

@@ -1,6 +1,6 @@
 /**
- * Turns the mismatches at a pair into a `Divergence`, which records where the sides differ, and what
- * each side does there.
+ * Turns the mismatches at a pair into a `Divergence`, which records where the sides differ, and
+ * what each side does there.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';

@@ -70,17 +70,20 @@ export class Omissions<S, A extends Tagged> {
     const all = sides.graph.stepsFrom(pair);
     const covered = new Set(own.covers);
     const stepOf = ({ label, to }: SpecEdge): Step => ({ from: pair, label, to });
-    const kindOf = (step: Step): Omission => {
-      const isSameAction = (other: SpecEdge | undefined): boolean =>
-        other?.label === step.label && departures.nameOf(stepOf(other)) === departures.nameOf(step);
-      return [...covered].some((i) => isSameAction(all[i])) ? 'narrowed' : 'declined';
-    };
+    const isSameAction = (step: Step, other: SpecEdge | undefined): boolean =>
+      other?.label === step.label && departures.nameOf(stepOf(other)) === departures.nameOf(step);
+    const kindOf = (step: Step): Omission =>
+      [...covered].some((i) => isSameAction(step, all[i])) ? 'narrowed' : 'declined';
+    // The result that the code has chosen may change nothing, and then looks like a refusal.
+    const mayBeNarrowed = (step: Step): boolean =>
+      kindOf(step) === 'narrowed' ||
+      all.some((other) => isSameState(other.to, pair) && isSameAction(step, other));
     // Code that may decline a step may also give only some of its results.
     const acceptedKind = (step: Step): Omission | undefined =>
       (['narrowed', 'declined'] as const).find(
         (of) =>
           departures.acceptedAs(of, step) !== undefined &&
-          (of === 'declined' || kindOf(step) === of),
+          (of === 'declined' || mayBeNarrowed(step)),
       );
     // An accepted departure is sought only until there is an example.
     const isRequired = (edge: SpecEdge, i: number): boolean => {

@@ -8,6 +8,7 @@ folder.write({
   ...LOCK,
   ...SHIP,
   ...module('Dice', "VARIABLE x\nInit == x = 0\nRoll == x = 0 /\\ x' \\in 1..3\nNext == Roll"),
+  ...module('Tags', "VARIABLE x\nInit == x = 0\nTag == \\E k \\in 1..3 : x' = k\nNext == Tag"),
   ...module(
     'Inbox',
     String.raw`VARIABLES inbox, seen
@@ -149,5 +150,27 @@ describe('a further step that has an event of its own', () => {
     const { verdict, claim } = await cancelling('answer[a] = "no"', false);
     expect(verdict).toBe('incomplete');
     expect(claim).toMatch(/Gaps: .*only if answer\[a\] = "no", which is false in some step/);
+  });
+});
+
+describe('code that always makes the same choice, which changes nothing the second time', () => {
+  const tagging = (accept: object) =>
+    check(folder, {
+      spec: 'Tags.tla',
+      init: () => ({ x: 0 }),
+      events: [{ type: 'Tag' }],
+      step: () => ({ x: 1 }),
+      accept,
+    });
+
+  test('needs only the acceptance `narrowed`', async () => {
+    expect((await tagging({ narrowed: { Tag: 'k > 1' } })).claim).toMatch(/^REFINES/);
+    expect((await tagging({ narrowed: { Tag: 'k = 2' } })).verdict).toBe('divergent');
+  });
+
+  test('is told of a misspelt name in that acceptance', async () => {
+    const { verdict, details } = await tagging({ narrowed: { Tagg: 'k > 1' } });
+    expect(verdict).toBe('divergent');
+    expect(details).toMatch(/`narrowed` lists Tagg, which this model does not have.*Tag\b/);
   });
 });
