@@ -194,7 +194,7 @@ const conformance = [
     'comparison-knows-no-kind',
     'The search and the walks know the code only through the interface Sides.',
     { path: '^conformance/runner/compare/' },
-    { path: '^conformance/runner/(kinds\\.ts$|(mapped|declared|pure|adapters)/)' },
+    { path: '^conformance/runner/(kinds\\.ts$|(mapped|declared|pure|stateful)/)' },
   ),
   forbid(
     'replay-knows-no-kind',
@@ -202,7 +202,7 @@ const conformance = [
     {
       path: '^conformance/runner/(replay/(index|behaviours)|wide/(comparer|focus|test-node))\\.ts$',
     },
-    { path: '^conformance/runner/(mapped|declared|pure|adapters)/' },
+    { path: '^conformance/runner/(mapped|declared|pure|stateful)/' },
   ),
   forbid(
     'centre-needs-no-store',

@@ -1,5 +1,5 @@
-import type { Handlers } from '../conformance/runner/adapters/index.ts';
 import { typedAs } from '../conformance/runner/compare/cast.ts';
+import type { Handlers } from '../conformance/runner/stateful/index.ts';
 
 /** The handlers of a binding in which one function takes all of these actions. */
 export function handlersFor<S, A extends { readonly type: string }>(

@@ -188,9 +188,9 @@ export class FirstThread {
     }
   }
 
-  private setOutputOnAbort(isLive: boolean): number {
+  private setOutputOnAbort(isStateful: boolean): number {
     this.isLost = false;
-    if (isLive) this.say('stderr', CLEAR);
+    if (isStateful) this.say('stderr', CLEAR);
     const { stdout, stderr, exitCode } = this.words ?? {
       stdout: '',
       stderr: '',

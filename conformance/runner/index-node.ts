@@ -1,16 +1,5 @@
 /** The exports of this folder that need Node. */
-export {
-  COMMAND,
-  isChild,
-  isLive,
-  TIMEOUT,
-} from './adapters/binding/binding.ts';
-export type { Command } from './adapters/binding/options.ts';
-export type { LiveResult } from './adapters/check/check.ts';
-export { adapterError, ChildDriver, wrapIntegers } from './adapters/drivers/child.ts';
-export { Tracker, Work } from './adapters/pending-work/deferred.ts';
-export { isHandle } from './adapters/scheduler/handles.ts';
-export { Clock, Timer } from './adapters/time/clock.ts';
+
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
 export { ACCEPT, type FieldRule, FUNCTION, fieldMisfits, oneOf } from './compare/options.ts';
@@ -193,6 +182,18 @@ export {
 export { junit } from './report/junit.ts';
 export { page, summary } from './report/page-node.ts';
 export { sarif } from './report/sarif-node.ts';
+export {
+  COMMAND,
+  isChild,
+  isStateful,
+  TIMEOUT,
+} from './stateful/binding/binding.ts';
+export type { Command } from './stateful/binding/options.ts';
+export type { StatefulResult } from './stateful/check/check.ts';
+export { adapterError, ChildDriver, wrapIntegers } from './stateful/drivers/child.ts';
+export { Tracker, Work } from './stateful/pending-work/deferred.ts';
+export { isHandle } from './stateful/scheduler/handles.ts';
+export { Clock, Timer } from './stateful/time/clock.ts';
 export {
   type GroupReport,
   type LogsRequest,

@@ -1,30 +1,5 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
 
-export { pathsFile } from './adapters/check/export.ts';
-export {
-  type Action,
-  CHOICES,
-  type Driver,
-  type Failure,
-  type Fields,
-  isFailure,
-  isFields,
-  isList,
-  type Json,
-  type ResultWatcher,
-  type Setting,
-} from './adapters/contract/contract.ts';
-export {
-  type Edge,
-  edgesFrom,
-  merged,
-  type NodeState,
-  Unfinished,
-} from './adapters/model/graph.ts';
-export { LiveModel } from './adapters/model/model.ts';
-export { isOverEmptySet, possibleLabels } from './adapters/model/names.ts';
-export { liveModelOf, StatefulSides } from './adapters/model/sides.ts';
-export { isTimeout } from './adapters/pending-work/timeout.ts';
 export { actionText, callText } from './compare/action-text.ts';
 export {
   type AnyBinding,
@@ -280,6 +255,31 @@ export {
   verdictText,
   withFacts,
 } from './report/verdict.ts';
+export { pathsFile } from './stateful/check/export.ts';
+export {
+  type Action,
+  CHOICES,
+  type Driver,
+  type Failure,
+  type Fields,
+  isFailure,
+  isFields,
+  isList,
+  type Json,
+  type ResultWatcher,
+  type Setting,
+} from './stateful/contract/contract.ts';
+export {
+  type Edge,
+  edgesFrom,
+  merged,
+  type NodeState,
+  Unfinished,
+} from './stateful/model/graph.ts';
+export { StatefulModel } from './stateful/model/model.ts';
+export { isOverEmptySet, possibleLabels } from './stateful/model/names.ts';
+export { StatefulSides, statefulModelOf } from './stateful/model/sides.ts';
+export { isTimeout } from './stateful/pending-work/timeout.ts';
 export { WIDEST_VALUE } from './validate/first-difference.ts';
 export { commonHeader, type Event, ProcessLog } from './validate/log.ts';
 export type {

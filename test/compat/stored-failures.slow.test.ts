@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { runIn } from '../conformance/runner/adapters/toolchains.ts';
+import { runIn } from '../conformance/runner/stateful/toolchains.ts';
 import { Project } from '../docs/project.ts';
 import { LOCKSTEP } from '../processes.ts';
 import { releasesBetween, releasesSince } from './releases.ts';

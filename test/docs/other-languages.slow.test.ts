@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { pageCommands } from '../../scripts/site/commands.ts';
 import { Folder } from '../conformance/cli/support.ts';
 import { realToolchain } from '../conformance/engines/real.ts';
-import { runIn, TOOLCHAIN_ENV } from '../conformance/runner/adapters/toolchains.ts';
+import { runIn, TOOLCHAIN_ENV } from '../conformance/runner/stateful/toolchains.ts';
 
 const page = readFileSync(new URL('../../docs/other-languages.md', import.meta.url), 'utf8');
 const section = (title: string): string =>

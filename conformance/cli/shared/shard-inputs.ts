@@ -8,7 +8,7 @@ import { codeInputs } from '../../mutation/index-node.ts';
 import {
   findSpec,
   importsIn,
-  isLive,
+  isStateful,
   type Project,
   pathsOf,
   Resolver,
@@ -92,7 +92,7 @@ export function readByBindings(
 ): readonly Read[] {
   const models = selected.flatMap((one) => orUndefined(() => pathsOf(project, one, cwd)) ?? []);
   const commands = project.bindings.flatMap((binding) =>
-    isLive(binding) && binding.live.command ? [binding.live.command] : [],
+    isStateful(binding) && binding.live.command ? [binding.live.command] : [],
   );
   // A compiled program differs between platforms, so only the arguments count.
   const programs = commands.map((words) => ({

@@ -23,9 +23,6 @@ import {
   type Program,
 } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
-import { checkLive, type LiveResult } from '../adapters/check/check.ts';
-import { StatefulSides } from '../adapters/model/sides.ts';
 import type { BoundModel, OpenBinding } from '../compare/binding.ts';
 import { atOnce, type Coroutine } from '../compare/coroutine.ts';
 import type { OnPair } from '../compare/exhaustive.ts';
@@ -44,6 +41,9 @@ import { withAcceptance } from '../notes/caveats.ts';
 import type { Acceptance } from '../notes/gaps.ts';
 import { acceptanceOf } from '../project/acceptance.ts';
 import type { Selected } from '../project/project.ts';
+import { isStateful, type LiveBinding } from '../stateful/binding/binding.ts';
+import { checkStateful, type StatefulResult } from '../stateful/check/check.ts';
+import { StatefulSides } from '../stateful/model/sides.ts';
 import { testWide, type WideOptions } from '../wide/test-node.ts';
 import { Inspection } from './inspection.ts';
 import { limitOf } from './stops.ts';
@@ -108,7 +108,7 @@ export function checkBinding(
   loaded: LoadedModel,
   budget: Budget,
   observers: Observers,
-): Promise<LiveResult> {
+): Promise<StatefulResult> {
   return new ModelCheck(loaded, budget, observers).run();
 }
 
@@ -132,7 +132,7 @@ class ModelCheck {
     this.walks = budget.walks === undefined ? own : { ...own, ...budget.walks };
   }
 
-  async run(): Promise<LiveResult> {
+  async run(): Promise<StatefulResult> {
     const { result, paths } = await this.check().catch((error: unknown) => ({
       result: stoppedResult(limitOf(error), this.last),
       paths: undefined,
@@ -150,7 +150,7 @@ class ModelCheck {
     return { result: { ...result, caveats, ...(coverage && { coverage }) }, paths };
   }
 
-  private async check(): Promise<LiveResult> {
+  private async check(): Promise<StatefulResult> {
     const { model, selected } = this.loaded;
     const compared = await this.compare();
     // A property-based test has constants that are too large for a search.
@@ -159,10 +159,10 @@ class ModelCheck {
     return { ...compared, result: withTemporalProperties(compared.result, model, goOn) };
   }
 
-  private async compare(): Promise<LiveResult> {
+  private async compare(): Promise<StatefulResult> {
     const { binding, wide } = this.loaded.selected;
     const kept = this.loaded.program();
-    if (isLive(binding)) return kept.run((program) => this.live(program, binding));
+    if (isStateful(binding)) return kept.run((program) => this.live(program, binding));
 
     const all = { isRecorded: true, walks: this.walks };
     const result =
@@ -183,11 +183,11 @@ class ModelCheck {
     this.observers.onProgress(p);
   };
 
-  private live(program: Program, binding: LiveBinding): Promise<LiveResult> {
+  private live(program: Program, binding: LiveBinding): Promise<StatefulResult> {
     const { seed = DEFAULT_SEED, maxStates, ceiling } = this.budget;
     const { walks } = this;
     const seconds = stopwatch();
-    return checkLive(program, binding, {
+    return checkStateful(program, binding, {
       root: this.loaded.root,
       exportAs: this.observers.exportAs,
       seed,

@@ -28,7 +28,7 @@
  * that takes other steps makes the search invalid (`invalidBy`).
  *
  * Stateful systems need no second fingerprint, because their default key includes the order
- * (adapters/keys/key.ts).
+ * (stateful/keys/key.ts).
  *
  * Tests: test/conformance/runner/compare/sameness.test.ts plants bugs that show only in one order,
  * or only in one of two equal objects, and checks what each verdict claims.

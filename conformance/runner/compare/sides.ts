@@ -3,7 +3,7 @@
  * explorer know the code only through it.
  *
  * Each kind of binding implements it: declared/ for `anyBinding`, pure/ for `pureBinding`, and
- * adapters/ for stateful code.
+ * stateful/ for stateful code.
  */
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';

@@ -2,11 +2,11 @@ import { resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { readText } from '../../support/index-node.ts';
 import { parseJson } from '../../traces/index.ts';
-import { liveBinding } from '../adapters/binding/binding.ts';
-import type { Command } from '../adapters/binding/options.ts';
-import { traceBinding } from '../adapters/binding/trace-binding.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { madeBindings } from '../compare/made-bindings.ts';
+import { liveBinding } from '../stateful/binding/binding.ts';
+import type { Command } from '../stateful/binding/options.ts';
+import { traceBinding } from '../stateful/binding/trace-binding.ts';
 import { importFile } from './import-file.ts';
 
 type Kit = (options: Command) => AnyBinding;

@@ -61,7 +61,7 @@ function lineOf({ file, line }: Line, at: readonly string[]): number {
  * their folder instead.
  */
 const BINDING_FACTORIES =
-  /conformance[\\/]((runner[\\/](compare|adapters|pure)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
+  /conformance[\\/]((runner[\\/](compare|stateful|pure)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 /** The frame in which Node or Vitest runs a module. The frames below it only import that module. */
 const MODULE_START = /^\s*at (?:async )?(?:ModuleJob\.run|\w+\._?runInlinedModule) /m;
 

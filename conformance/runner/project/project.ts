@@ -6,10 +6,10 @@
 import { dirname, join, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { isRegularFile, readTextFile, shellLine } from '../../support/index-node.ts';
-import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
 import { type AnyBinding, type BoundModel, isDefault, titleOf } from '../compare/binding.ts';
 import type { Rigour } from '../compare/rigour.ts';
 import type { WideModel } from '../compare/wide.ts';
+import { isTraceBinding } from '../stateful/binding/trace-binding.ts';
 import { packageRoot, typedPath } from './folder.ts';
 import { recordOf } from './manifest.ts';
 

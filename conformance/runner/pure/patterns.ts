@@ -2,7 +2,6 @@
 import { TlaError } from '../../checker/index.ts';
 import { attempt, getOrCompute } from '../../support/index.ts';
 import { type Json, scalarOf } from '../../traces/index.ts';
-import { calls } from '../adapters/model/names.ts';
 import type { Action, Actions, Place } from '../compare/actions.ts';
 import type { SpecState } from '../compare/collector.ts';
 import type { Labels } from '../compare/labels.ts';
@@ -11,6 +10,7 @@ import { suggestion } from '../compare/misfit.ts';
 import type { SpecEdge } from '../compare/spec-graph.ts';
 import { toJson } from '../compare/to-json.ts';
 import { fieldName } from '../compare/witnesses.ts';
+import { calls } from '../stateful/model/names.ts';
 import type { Step } from './system.ts';
 
 export const NAMING_ADVICE: string =

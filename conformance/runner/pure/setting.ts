@@ -7,11 +7,11 @@ import {
   type Program,
 } from '../../checker/index.ts';
 import { getOrCompute, once, uniqueBy } from '../../support/index.ts';
-import { callerLabels, calls, handlerLabels, isOverEmptySet } from '../adapters/model/names.ts';
-import { Values } from '../adapters/values/values.ts';
 import { stepKey } from '../compare/labels.ts';
 import { BindingError } from '../compare/misfit.ts';
 import { fieldName } from '../compare/witnesses.ts';
+import { callerLabels, calls, handlerLabels, isOverEmptySet } from '../stateful/model/names.ts';
+import { Values } from '../stateful/values/values.ts';
 import type { AnyOptions } from './options.ts';
 import type { Step } from './system.ts';
 

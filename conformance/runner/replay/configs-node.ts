@@ -24,7 +24,6 @@ import {
 import { configsIn, moduleReader } from '../../engines/index-node.ts';
 import { attempt, getOrCompute, once } from '../../support/index.ts';
 import { readText } from '../../support/index-node.ts';
-import { isLive } from '../adapters/binding/binding.ts';
 import { isDeclared, titleOf } from '../compare/binding.ts';
 import { constantReader, type Plain } from '../compare/tla.ts';
 import { codeOf } from '../kinds.ts';
@@ -39,6 +38,7 @@ import { namesUsedBy, refuseOtherMeaning } from '../project/other-module.ts';
 import { withOverrides } from '../project/overrides.ts';
 import { type Project, pathsOf, type Selected } from '../project/project.ts';
 import { findSpec, loadSpec, NO_PROPERTIES, type SpecFiles } from '../project/spec-files.ts';
+import { isStateful } from '../stateful/binding/binding.ts';
 import { unbounded, wideConfig } from '../wide/models-node.ts';
 import type { Configured } from './model.ts';
 
@@ -187,7 +187,7 @@ export class Configs {
     const names = new Set<string>();
     const { base, first } = this;
     // A stateful system gets only the declared constants, and the nodes of its network.
-    if (isLive(first.binding)) return new Set([first.binding.live.network?.nodes ?? []].flat());
+    if (isStateful(first.binding)) return new Set([first.binding.live.network?.nodes ?? []].flat());
     const constant = (name: string): Plain => {
       names.add(name);
       return constantReader(base)(name);

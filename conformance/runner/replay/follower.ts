@@ -4,8 +4,8 @@
  * results, by a specification or by the states of the trace.
  */
 import { stopwatch } from '../../support/index.ts';
-import type { Action, Driver, Reply, Request } from '../adapters/contract/contract.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
+import type { Action, Driver, Reply, Request } from '../stateful/contract/contract.ts';
 
 /** A step of the code, linked to the step before it, so that a path grows in constant time. */
 export interface Step {

@@ -6,12 +6,12 @@
  */
 import { orUndefined } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { Action } from '../adapters/contract/contract.ts';
-import { delivery, type Message, type NodeState } from '../adapters/model/graph.ts';
-import type { LiveModel } from '../adapters/model/model.ts';
-import { NO_STEPS, type Run, type State, type Step } from '../adapters/model/steps.ts';
-import { keyOf } from '../adapters/sequences/state-graph.ts';
 import type { SpecStep } from '../compare/refinement.ts';
+import type { Action } from '../stateful/contract/contract.ts';
+import { delivery, type Message, type NodeState } from '../stateful/model/graph.ts';
+import type { StatefulModel } from '../stateful/model/model.ts';
+import { NO_STEPS, type Run, type State, type Step } from '../stateful/model/steps.ts';
+import { keyOf } from '../stateful/sequences/state-graph.ts';
 import type { StepAhead } from './index.ts';
 
 /** An action that is possible in the state of a node. */
@@ -25,12 +25,12 @@ export interface NodeCall {
 export type Experience = Map<string, Set<number>>;
 
 export class Forecast {
-  private readonly model: LiveModel;
+  private readonly model: StatefulModel;
   private readonly experience: Experience;
   private readonly positions: Map<SpecStep, number> = new Map();
   private readonly deliveries: Map<Message, Action> = new Map();
 
-  constructor(model: LiveModel, experience: Experience) {
+  constructor(model: StatefulModel, experience: Experience) {
     this.model = model;
     this.experience = experience;
     for (const [position, step] of model.steps.all.entries())

@@ -3,11 +3,12 @@
  * the trace, and also makes the calls that the specification disables. They should change nothing,
  * so they need no new system.
  */
-import { isFailure, type Reply } from '../adapters/contract/contract.ts';
-import type { Edge, NodeState } from '../adapters/model/graph.ts';
-import type { TriedOnNode } from '../adapters/model/model.ts';
-import { keyOf } from '../adapters/sequences/state-graph.ts';
+
 import type { Coroutine } from '../compare/coroutine.ts';
+import { isFailure, type Reply } from '../stateful/contract/contract.ts';
+import type { Edge, NodeState } from '../stateful/model/graph.ts';
+import type { TriedOnNode } from '../stateful/model/model.ts';
+import { keyOf } from '../stateful/sequences/state-graph.ts';
 import type { Step } from './follower.ts';
 import type { NodeCall } from './forecast.ts';
 import type { CodeStep } from './index.ts';

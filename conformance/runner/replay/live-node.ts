@@ -5,21 +5,21 @@
  */
 
 import { uniqueBy } from '../../support/index.ts';
-import type { LiveBinding } from '../adapters/binding/binding.ts';
-import { uncalledActions } from '../adapters/check/uncalled.ts';
-import { confirm, unconfirmed } from '../adapters/confirm/confirm.ts';
-import type { Driver } from '../adapters/contract/contract.ts';
-import { type Edge, edgesFrom, routeTo, Unfinished } from '../adapters/model/graph.ts';
-import {
-  type Description,
-  LiveModel,
-  type ModelOptions,
-  type TriedOnNode,
-} from '../adapters/model/model.ts';
-import { StatefulSides } from '../adapters/model/sides.ts';
 import { type Coroutine, finished } from '../compare/coroutine.ts';
 import { withCaveats } from '../compare/result.ts';
 import { type Caveat, isLimit, limits, united, withoutLimit } from '../notes/caveats.ts';
+import type { LiveBinding } from '../stateful/binding/binding.ts';
+import { uncalledActions } from '../stateful/check/uncalled.ts';
+import { confirm, unconfirmed } from '../stateful/confirm/confirm.ts';
+import type { Driver } from '../stateful/contract/contract.ts';
+import { type Edge, edgesFrom, routeTo, Unfinished } from '../stateful/model/graph.ts';
+import {
+  type Description,
+  type ModelOptions,
+  StatefulModel,
+  type TriedOnNode,
+} from '../stateful/model/model.ts';
+import { StatefulSides } from '../stateful/model/sides.ts';
 import { IdleCalls } from './idle-calls.ts';
 import {
   DEFAULT_OPTIONS,
@@ -33,7 +33,7 @@ import {
 } from './index.ts';
 import { needsOf } from './needs.ts';
 import { type Earlier, Probes } from './probes.ts';
-import { type LiveSetting, replayRace, resultFor, runSequences } from './sequences-node.ts';
+import { replayRace, resultFor, runSequences, type StatefulSetting } from './sequences-node.ts';
 import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.ts';
 
 /**
@@ -43,8 +43,8 @@ import { endlessWait, endWait, fireTimers, type Wait } from './unfinished-work.t
 const EXACTLY: ReplayOptions = { isExact: true, limit: 2_000 };
 const MAX_RACING_PATHS = 100;
 
-export class LiveReplayer {
-  private readonly setting: LiveSetting;
+export class StatefulReplayer {
+  private readonly setting: StatefulSetting;
   private readonly binding: LiveBinding;
   /** The types of the calls that have waited for a later call, and have then returned. */
   private readonly mayWait: Set<string> = new Set();
@@ -54,9 +54,9 @@ export class LiveReplayer {
   /** The states that traces have reached so far, merged by their keys. */
   private merged: Started | undefined;
   /** Replay the same system with races, and with the names of a helper's callers. */
-  private readonly others: Partial<Record<'races' | 'callers', LiveReplayer>> = {};
+  private readonly others: Partial<Record<'races' | 'callers', StatefulReplayer>> = {};
 
-  constructor(setting: LiveSetting, binding: LiveBinding) {
+  constructor(setting: StatefulSetting, binding: LiveBinding) {
     this.setting = setting;
     this.binding = binding;
   }
@@ -97,8 +97,8 @@ export class LiveReplayer {
     for (const other of Object.values(this.others)) other.close();
   }
 
-  private other(kind: 'races' | 'callers', live: Description): LiveReplayer {
-    this.others[kind] ??= new LiveReplayer(this.setting, { ...this.binding, live });
+  private other(kind: 'races' | 'callers', live: Description): StatefulReplayer {
+    this.others[kind] ??= new StatefulReplayer(this.setting, { ...this.binding, live });
     return this.others[kind];
   }
 
@@ -176,7 +176,7 @@ export class LiveReplayer {
 
   /** Compares steps that have already run, and returns the result if they are wrong. */
   private *divergenceAlong(
-    { graph }: LiveModel,
+    { graph }: StatefulModel,
     trace: NamedTrace,
     tried: readonly TriedOnNode[],
   ): Coroutine<ReplayResult | undefined> {
@@ -254,7 +254,7 @@ export class LiveReplayer {
         close: () => shared.close(),
       };
     };
-    const model = new LiveModel(program, { ...binding.live, driver }, { root, ...options });
+    const model = new StatefulModel(program, { ...binding.live, driver }, { root, ...options });
     if (this.driver === undefined) throw new Error('internal: the model has made no driver');
     const probes: Probes = new Probes(this.driver, model, this.earlier);
     return {
@@ -276,7 +276,7 @@ function incomplete({ name }: NamedTrace, message: string): ReplayResult {
 }
 
 interface Started {
-  readonly model: LiveModel;
+  readonly model: StatefulModel;
   readonly replayer: Replayer<number, Edge>;
   readonly probes: Probes;
 }

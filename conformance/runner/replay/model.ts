@@ -28,17 +28,17 @@ import {
   type TraceModel,
   writeItfTrace,
 } from '../../traces/index.ts';
-import { isLive } from '../adapters/binding/binding.ts';
-import { labelsFor } from '../adapters/model/model.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { finished } from '../compare/coroutine.ts';
 import { sidesOf } from '../kinds.ts';
 import type { Selected } from '../project/project.ts';
+import { isStateful } from '../stateful/binding/binding.ts';
+import { labelsFor } from '../stateful/model/model.ts';
 import { type Behaviours, ofCode, ofSpecification } from './behaviours.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
-import { LiveReplayer } from './live-node.ts';
+import { StatefulReplayer } from './live-node.ts';
 import { TraceProperties } from './properties.ts';
 
 export interface Configured {
@@ -84,7 +84,7 @@ function follower(model: Model, stepping: () => Program): (trace: RecordedTrace)
 
 /** Such code need not take each step of the specification, or take it alone. */
 export function leadsTraces(binding: AnyBinding): boolean {
-  return binding.relation === 'refines' && !isLive(binding);
+  return binding.relation === 'refines' && !isStateful(binding);
 }
 
 export class ReplayModel {
@@ -99,7 +99,7 @@ export class ReplayModel {
   readonly properties: () => TraceProperties;
   private readonly compared: () => Program;
   private readonly replayer: () => Pick<Replayer<unknown, Tagged>, 'run'>;
-  private live: LiveReplayer | undefined;
+  private live: StatefulReplayer | undefined;
   private readonly audit: () => Audit | undefined;
   /** The action instances that have been tried, which pay for the audit. */
   private steps = 0;
@@ -141,7 +141,7 @@ export class ReplayModel {
   /** The name and parameters of each action instance, as the binding knows them. */
   labels(): readonly ActionLabel[] {
     const { binding } = this.about.selected;
-    if (isLive(binding)) return labelsFor(this.program(), binding.live);
+    if (isStateful(binding)) return labelsFor(this.program(), binding.live);
     return this.codeBehaviours()?.labels ?? this.program().instances;
   }
 
@@ -206,8 +206,8 @@ export class ReplayModel {
   async replay(trace: NamedTrace): Promise<ReplayResult> {
     const { model, selected } = this.about;
     model.run.restore();
-    if (isLive(selected.binding))
-      this.live ??= new LiveReplayer(
+    if (isStateful(selected.binding))
+      this.live ??= new StatefulReplayer(
         { program: this.compared(), model, root: this.root },
         selected.binding,
       );

@@ -2,9 +2,9 @@
 import { TlaError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { type ItfRecord, type ItfValue, isAuxiliary, type PlainTrace } from '../../traces/index.ts';
-import type { Fields } from '../adapters/contract/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { requireOmitted } from '../compare/omitted.ts';
+import type { Fields } from '../stateful/contract/contract.ts';
 import { isSequence, type Leniency } from './plain-values.ts';
 
 export class Omitted implements Leniency {

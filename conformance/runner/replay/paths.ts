@@ -3,9 +3,9 @@
  * key, so that it merges no states.
  */
 import { getOrCompute } from '../../support/index.ts';
-import { type Action, isFailure, type Reply, type Request } from '../adapters/contract/contract.ts';
-import type { NodeState } from '../adapters/model/graph.ts';
-import { keyOf } from '../adapters/sequences/state-graph.ts';
+import { type Action, isFailure, type Reply, type Request } from '../stateful/contract/contract.ts';
+import type { NodeState } from '../stateful/model/graph.ts';
+import { keyOf } from '../stateful/sequences/state-graph.ts';
 import type { Step } from './follower.ts';
 
 export interface Path extends Step {

@@ -7,7 +7,12 @@ import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { stopwatch, uniqueBy } from '../../support/index.ts';
 import type { PlainState } from '../../traces/index.ts';
-import type { LiveBinding } from '../adapters/binding/binding.ts';
+import { finished } from '../compare/coroutine.ts';
+import type { LiveFigures, PropertySummary } from '../compare/result.ts';
+import { type Caveat, limits, unread, withoutLimit } from '../notes/caveats.ts';
+import type { Unchecked } from '../notes/notes.ts';
+import type { Selected } from '../project/project.ts';
+import type { LiveBinding } from '../stateful/binding/binding.ts';
 import {
   type Action,
   type Driver,
@@ -15,13 +20,8 @@ import {
   isFailure,
   type Observation,
   type Reply,
-} from '../adapters/contract/contract.ts';
-import { Stuck } from '../adapters/pending-work/waiter.ts';
-import { finished } from '../compare/coroutine.ts';
-import type { LiveFigures, PropertySummary } from '../compare/result.ts';
-import { type Caveat, limits, unread, withoutLimit } from '../notes/caveats.ts';
-import type { Unchecked } from '../notes/notes.ts';
-import type { Selected } from '../project/project.ts';
+} from '../stateful/contract/contract.ts';
+import { Stuck } from '../stateful/pending-work/waiter.ts';
 import {
   actionsTo,
   type Step as FollowedStep,

@@ -4,15 +4,15 @@
  */
 import { groupBy, truncate } from '../../support/index.ts';
 import type { ItfRecord, ItfValue } from '../../traces/index.ts';
+import { isNilName } from '../compare/matcher.ts';
+import { bigintOf, toJson } from '../compare/to-json.ts';
 import {
   type Fields,
   isFields,
   isList,
   itemsIn,
   type Json,
-} from '../adapters/contract/contract.ts';
-import { isNilName } from '../compare/matcher.ts';
-import { bigintOf, toJson } from '../compare/to-json.ts';
+} from '../stateful/contract/contract.ts';
 
 /** A place where the code differs from the trace. A side is null if it has no value there. */
 export interface PlainDifference {

@@ -5,11 +5,11 @@
  * only the trace's step, and idle-calls.ts tests the guards afterwards.
  */
 import { sumOf, uniqueBy } from '../../support/index.ts';
-import { type Driver, isFailure, type Reply, type Request } from '../adapters/contract/contract.ts';
-import { type Edge, edgesFrom } from '../adapters/model/graph.ts';
-import type { LiveModel, TriedOnNode } from '../adapters/model/model.ts';
-import { keyOf } from '../adapters/sequences/state-graph.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
+import { type Driver, isFailure, type Reply, type Request } from '../stateful/contract/contract.ts';
+import { type Edge, edgesFrom } from '../stateful/model/graph.ts';
+import type { StatefulModel, TriedOnNode } from '../stateful/model/model.ts';
+import { keyOf } from '../stateful/sequences/state-graph.ts';
 import { Follower, type Oracle } from './follower.ts';
 import { type Experience, Forecast, isSame, type NodeCall, nameOf } from './forecast.ts';
 import type { NamedTrace, Shortcuts, StepAhead } from './index.ts';
@@ -37,7 +37,7 @@ export class Probes {
   readonly limits: Set<string> = new Set();
   readonly follower: Follower;
   readonly forecast: Forecast;
-  readonly model: LiveModel;
+  readonly model: StatefulModel;
   readonly paths: Paths = new Paths();
   /** True if one of several calls was chosen for a step, so that another might have led further. */
   hasChosen = false;
@@ -50,7 +50,7 @@ export class Probes {
   /** The number of steps that full probes may still repeat for each action. */
   private credit = 0;
 
-  constructor(driver: Driver, model: LiveModel, earlier: Earlier) {
+  constructor(driver: Driver, model: StatefulModel, earlier: Earlier) {
     this.driver = driver;
     this.model = model;
     this.earlier = earlier;

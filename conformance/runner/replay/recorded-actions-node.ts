@@ -7,11 +7,11 @@ import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { messageWithLine } from '../../support/index-node.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
-import type { LiveBinding } from '../adapters/binding/binding.ts';
-import { isTraceBinding, type TraceBinding } from '../adapters/binding/trace-binding.ts';
-import type { Action, Fields } from '../adapters/contract/contract.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../compare/to-json.ts';
 import { fieldName } from '../compare/witnesses.ts';
+import type { LiveBinding } from '../stateful/binding/binding.ts';
+import { isTraceBinding, type TraceBinding } from '../stateful/binding/trace-binding.ts';
+import type { Action, Fields } from '../stateful/contract/contract.ts';
 import { differences, isSequence } from './plain-values.ts';
 
 /** What a model tells without computing a state. */

@@ -4,22 +4,22 @@
  */
 import { type Model, type Program, usageError } from '../../checker/index.ts';
 import { attempt } from '../../support/index.ts';
-import type { LiveBinding } from '../adapters/binding/binding.ts';
-import { summarized } from '../adapters/check/summary.ts';
-import { type Action, isFields, isList, type Json } from '../adapters/contract/contract.ts';
-import type { Edge } from '../adapters/model/graph.ts';
-import { LiveModel } from '../adapters/model/model.ts';
-import { StatefulSides } from '../adapters/model/sides.ts';
-import { repeatRaces } from '../adapters/sequences/repeat.ts';
-import { SequenceStage, type StageOptions } from '../adapters/sequences/stage.ts';
 import { Inspection } from '../check/inspection.ts';
 import type { Coroutine } from '../compare/coroutine.ts';
 import { lockstepWaiting } from '../compare/exhaustive.ts';
 import type { LockstepResult } from '../compare/result.ts';
 import { DEFAULT_SEED } from '../compare/search.ts';
+import type { LiveBinding } from '../stateful/binding/binding.ts';
+import { summarized } from '../stateful/check/summary.ts';
+import { type Action, isFields, isList, type Json } from '../stateful/contract/contract.ts';
+import type { Edge } from '../stateful/model/graph.ts';
+import { StatefulModel } from '../stateful/model/model.ts';
+import { StatefulSides } from '../stateful/model/sides.ts';
+import { repeatRaces } from '../stateful/sequences/repeat.ts';
+import { SequenceStage, type StageOptions } from '../stateful/sequences/stage.ts';
 import { type NamedTrace, type ReplayResult, summary, withoutSkippable } from './index.ts';
 
-export interface LiveSetting {
+export interface StatefulSetting {
   readonly program: Program;
   /** The model with its properties, which the program lacks. */
   readonly model: Model;
@@ -33,11 +33,11 @@ export interface LiveSetting {
  * @throws TlaError, Unfinished
  */
 export function* runSequences(
-  { program, model, root }: LiveSetting,
+  { program, model, root }: StatefulSetting,
   binding: LiveBinding,
   route: NonNullable<StageOptions['route']>,
 ): Coroutine<{ readonly result: LockstepResult; readonly resumed: ReadonlySet<string> }> {
-  const recorded = new LiveModel(program, binding.live, { root, isRecorded: true });
+  const recorded = new StatefulModel(program, binding.live, { root, isRecorded: true });
   const options: StageOptions = {
     root,
     seed: DEFAULT_SEED,
@@ -86,7 +86,7 @@ export function resultFor({ name }: NamedTrace, result: LockstepResult): ReplayR
  * @throws TlaError, Unfinished
  */
 export function* replayRace(
-  setting: LiveSetting,
+  setting: StatefulSetting,
   binding: LiveBinding,
   named: NamedTrace,
 ): Coroutine<ReplayResult> {

@@ -16,10 +16,6 @@ import {
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, RecordedTrace } from '../../traces/index.ts';
-import { isLive, type LiveBinding } from '../adapters/binding/binding.ts';
-import { isTraceBinding } from '../adapters/binding/trace-binding.ts';
-import { Steps } from '../adapters/model/steps.ts';
-import { Values } from '../adapters/values/values.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { type LockstepResult, stoppedResult } from '../compare/result.ts';
 import { united } from '../notes/caveats.ts';
@@ -27,6 +23,10 @@ import { withPlaces } from '../project/binding-errors.ts';
 import { modelOfConfig } from '../project/module-models.ts';
 import { modelsOf, type Project, type Selected } from '../project/project.ts';
 import { settingsOf } from '../project/subject.ts';
+import { isStateful, type LiveBinding } from '../stateful/binding/binding.ts';
+import { isTraceBinding } from '../stateful/binding/trace-binding.ts';
+import { Steps } from '../stateful/model/steps.ts';
+import { Values } from '../stateful/values/values.ts';
 import { selectWithWide } from '../wide/models-node.ts';
 import { Configs } from './configs-node.ts';
 import type { Fit } from './follow.ts';
@@ -198,7 +198,7 @@ export class Session {
     const needsSearch = own[0] !== undefined && needsOf(own[0].trace) !== undefined;
     if (
       binding !== undefined &&
-      isLive(binding) &&
+      isStateful(binding) &&
       binding.live.replay === 'recorded' &&
       !needsSearch
     ) {

@@ -3,13 +3,14 @@
  * test sequences repeat its calls, fire the timers, and try to end each wait. The test sequences'
  * oracle compares all of that with the specification, as in `conform`.
  */
-import { type Action, BACKGROUND, type Driver } from '../adapters/contract/contract.ts';
-import { PENDING, PHASE } from '../adapters/scheduler/steps.ts';
-import type { SequenceRunner } from '../adapters/sequences/runner.ts';
-import { repeated } from '../adapters/sequences/schedules.ts';
-import type { TestSequence } from '../adapters/sequences/sequence.ts';
+
 import type { Coroutine } from '../compare/coroutine.ts';
 import type { Unchecked } from '../notes/notes.ts';
+import { type Action, BACKGROUND, type Driver } from '../stateful/contract/contract.ts';
+import { PENDING, PHASE } from '../stateful/scheduler/steps.ts';
+import type { SequenceRunner } from '../stateful/sequences/runner.ts';
+import { repeated } from '../stateful/sequences/schedules.ts';
+import type { TestSequence } from '../stateful/sequences/sequence.ts';
 import type { Follower, Oracle, Step } from './follower.ts';
 
 /** The scheduler step that fires the next timer. */

@@ -24,7 +24,7 @@ import {
   withoutProperties,
 } from '../../checker/index.ts';
 import { getOrCompute, groupBy, once } from '../../support/index.ts';
-import type { Fields, Json } from '../adapters/contract/contract.ts';
+import type { Fields, Json } from '../stateful/contract/contract.ts';
 import { type Branch, branchesOf, namesOf, passedAs, primedIn } from './branches.ts';
 import { Choices, chosenNames } from './choices.ts';
 import { fromJson, toJson } from './json.ts';

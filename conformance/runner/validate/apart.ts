@@ -11,7 +11,7 @@
  * time are repeated until they send nothing new, and only then are the oldest of them judged.
  */
 import { getOrCompute, uniqueBy } from '../../support/index.ts';
-import type { Json } from '../adapters/contract/contract.ts';
+import type { Json } from '../stateful/contract/contract.ts';
 import { byTime, type Entry } from './entry.ts';
 import { equals } from './json.ts';
 import type { Pass } from './pass.ts';

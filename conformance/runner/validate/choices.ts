@@ -16,8 +16,8 @@ import {
   setOf,
   writtenText,
 } from '../../checker/index.ts';
-import type { Fields, Json } from '../adapters/contract/contract.ts';
 import { onEachBranch } from '../compare/called.ts';
+import type { Fields, Json } from '../stateful/contract/contract.ts';
 import { fromJson, matches } from './json.ts';
 import type { FalseGuard } from './result.ts';
 

@@ -14,11 +14,11 @@ import {
   reason,
   runInPool,
 } from '../../support/index-node.ts';
-import type { Fields } from '../adapters/contract/contract.ts';
 import type { Gap } from '../notes/notes.ts';
 import { acceptedIn } from '../project/expectation.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
+import type { Fields } from '../stateful/contract/contract.ts';
 import {
   type Files,
   filesOf,

@@ -1,8 +1,8 @@
 /** Finds the first place where a long logged value differs from the specification's. */
 import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { functionEntries } from '../../traces/index.ts';
-import { isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import { keyName, partOf } from '../compare/matcher.ts';
+import { isFields, isList, type Json } from '../stateful/contract/contract.ts';
 import type { Difference } from './result.ts';
 
 /** Reports cut longer values off. */

@@ -13,7 +13,7 @@
  */
 
 import { orUndefined, TlaError, usageError } from '../../checker/index.ts';
-import { type Fields, isFields, isList } from '../adapters/contract/contract.ts';
+import { type Fields, isFields, isList } from '../stateful/contract/contract.ts';
 import type { Event } from './log.ts';
 import type { Specification, State } from './specification.ts';
 import type { ObjectLine } from './text/lines.ts';

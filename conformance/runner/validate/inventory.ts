@@ -4,7 +4,7 @@
  */
 import { nearest } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { Json } from '../adapters/contract/contract.ts';
+import type { Json } from '../stateful/contract/contract.ts';
 import { isLoggersOwn, MESSAGE_FIELDS } from './loggers.ts';
 import { type MappedLine, type Mapping, type MappingOptions, scoped } from './mapping.ts';
 import { MessageNames, Skipped } from './messages.ts';

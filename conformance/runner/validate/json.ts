@@ -5,8 +5,8 @@
 
 import { elementsOf, type Heap, K_REC, K_SET, sequenceOf } from '../../checker/index.ts';
 import { recordEntries, recordOf, scalarOf, sequenceItems } from '../../traces/index.ts';
-import { isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import { fits, isNilName, type MatchOptions } from '../compare/matcher.ts';
+import { isFields, isList, type Json } from '../stateful/contract/contract.ts';
 
 export { sortedJson } from '../compare/matcher.ts';
 

@@ -1,7 +1,7 @@
 /** Reads trace logs turn by turn. docs/reference/trace-logs.md describes the format. */
 
 import { type TlaError, usageError } from '../../checker/index.ts';
-import { type Fields, isFields } from '../adapters/contract/contract.ts';
+import { type Fields, isFields } from '../stateful/contract/contract.ts';
 import { sortedJson, union } from './json.ts';
 import { type LogSource, objectLines, parsed } from './text/lines.ts';
 

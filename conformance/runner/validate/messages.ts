@@ -4,7 +4,7 @@
  * lines that the user has accepted.
  */
 import { usageError } from '../../checker/index.ts';
-import { type Fields, isList, type Json } from '../adapters/contract/contract.ts';
+import { type Fields, isList, type Json } from '../stateful/contract/contract.ts';
 import { isLoggersOwn, MESSAGE_FIELDS } from './loggers.ts';
 import type { MappedLine, Mapping } from './mapping.ts';
 import { isCollection } from './shown.ts';

@@ -16,7 +16,7 @@
  * server is down, the searches therefore try any steps of that server (`anyStepBefore`).
  */
 import { uniqueBy } from '../../support/index.ts';
-import type { Fields, Json } from '../adapters/contract/contract.ts';
+import type { Fields, Json } from '../stateful/contract/contract.ts';
 import { type Entry, unknownAt } from './entry.ts';
 import type { Evaluator } from './evaluator.ts';
 import { toJson } from './json.ts';

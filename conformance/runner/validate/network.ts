@@ -4,7 +4,7 @@
  */
 import { type Heap, spread } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import type { Fields } from '../adapters/contract/contract.ts';
+import type { Fields } from '../stateful/contract/contract.ts';
 import { fieldOf, fromJson, keyOfJson, keyOfValue, matches } from './json.ts';
 
 /** A sent message that differs from a logged one in exactly one field. */

@@ -3,7 +3,7 @@
  * have 32 bits.
  */
 
-import { type Fields, isFields, type Json } from '../adapters/contract/contract.ts';
+import { type Fields, isFields, type Json } from '../stateful/contract/contract.ts';
 
 /**
  * Rewrites the times in a log's lines, such as epoch milliseconds, so that they count from the

@@ -5,8 +5,8 @@
 import { elementsOf, type Heap, K_REC, K_SET } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { functionEntries, recordEntries } from '../../traces/index.ts';
-import { type Fields, isFields, isList, type Json } from '../adapters/contract/contract.ts';
 import { finiteElements, keyName, partOf } from '../compare/matcher.ts';
+import { type Fields, isFields, isList, type Json } from '../stateful/contract/contract.ts';
 import { fieldOf, matches } from './json.ts';
 
 /**

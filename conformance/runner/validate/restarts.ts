@@ -1,7 +1,7 @@
 /** The actions that follow a crash, and how many steps may be missing before each. */
 import { usageError } from '../../checker/index.ts';
-import { isFields } from '../adapters/contract/contract.ts';
 import { suggestion } from '../compare/misfit.ts';
+import { isFields } from '../stateful/contract/contract.ts';
 import type { Actions } from './actions.ts';
 
 /** A specification may define this record, in place of the option. */

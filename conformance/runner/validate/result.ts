@@ -1,6 +1,7 @@
 /** The results of validating logs. */
-import type { Json } from '../adapters/contract/contract.ts';
+
 import type { PropertySummary, Violation } from '../compare/result.ts';
+import type { Json } from '../stateful/contract/contract.ts';
 
 /** A variable or nested field whose logged value differs from its value in the specification. */
 export interface Difference {

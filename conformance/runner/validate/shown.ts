@@ -4,7 +4,7 @@
  */
 import { type Heap, orUndefined } from '../../checker/index.ts';
 import { functionEntries, scalarOf } from '../../traces/index.ts';
-import type { Json } from '../adapters/contract/contract.ts';
+import type { Json } from '../stateful/contract/contract.ts';
 import { equals, fromJson } from './json.ts';
 import type { State } from './specification.ts';
 

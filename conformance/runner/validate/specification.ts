@@ -42,8 +42,8 @@ import {
   usageError,
 } from '../../checker/index.ts';
 import { recordEntries, recordOf } from '../../traces/index.ts';
-import { type Fields, isFields, type Json } from '../adapters/contract/contract.ts';
 import type { SpecificationFiles } from '../project/subject.ts';
+import { type Fields, isFields, type Json } from '../stateful/contract/contract.ts';
 import { fromJson, toJson } from './json.ts';
 import type { Event } from './log.ts';
 

@@ -18,8 +18,8 @@
 
 import { TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { oneLine } from '../../support/index.ts';
-import type { Fields } from '../adapters/contract/contract.ts';
 import { propertyTitle } from '../project/properties.ts';
+import type { Fields } from '../stateful/contract/contract.ts';
 import { Checks } from './checks.ts';
 import { Explainer, type Explanation, type Shown } from './explain.ts';
 import { eventName, foreignTurn, isNoEvent, timeFields } from './foreign.ts';

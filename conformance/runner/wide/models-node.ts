@@ -1,7 +1,6 @@
 /** Selects the property-based tests of a project, and derives each from its configuration. */
 import { type Model, type Source, usageError, withoutProperties } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
-import { isLive } from '../adapters/binding/binding.ts';
 import { titleOf } from '../compare/binding.ts';
 import { suggestion } from '../compare/misfit.ts';
 import { LONG_WALKS, type WideModel } from '../compare/wide.ts';
@@ -9,6 +8,7 @@ import { loadSharedModel, loadSharedModule } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';
 import { type ModelPaths, type Project, type Selected, selectModels } from '../project/project.ts';
 import { findSpec } from '../project/spec-files.ts';
+import { isStateful } from '../stateful/binding/binding.ts';
 import { validWideModels } from './fit-node.ts';
 import { checkRenamedValues, renamed } from './names.ts';
 
@@ -61,7 +61,7 @@ export function selectWithWide(
     ({ wide, binding }) =>
       wide === undefined && (asked !== undefined || binding.wide === undefined),
   );
-  const live = ordinary.find(({ binding }) => isLive(binding) || 'kit' in binding);
+  const live = ordinary.find(({ binding }) => isStateful(binding) || 'kit' in binding);
   if (live !== undefined)
     throw usageError(
       `--mode wide needs pure functions, but ${titleOf(live.binding)} is a stateful binding`,

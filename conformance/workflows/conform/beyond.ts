@@ -12,7 +12,7 @@ import {
   type LockstepResult,
   withCaveats,
 } from '../../runner/index.ts';
-import { acceptanceOf, isLive, testWide, unbounded } from '../../runner/index-node.ts';
+import { acceptanceOf, isStateful, testWide, unbounded } from '../../runner/index-node.ts';
 import { messageOf, stopwatch } from '../../support/index.ts';
 import type { Context } from './run.ts';
 
@@ -39,7 +39,7 @@ export async function lookBeyond(
   const names = [
     ...new Set([...model.constraints, ...model.actionConstraints].map(({ name }) => name)),
   ];
-  const isPlain = !isLive(binding) && binding.wide === undefined && project.rigour === 'full';
+  const isPlain = !isStateful(binding) && binding.wide === undefined && project.rigour === 'full';
   if (!searched.complete || names.length === 0 || !isPlain) return undefined;
 
   const acceptance = acceptanceOf(binding, cwd);

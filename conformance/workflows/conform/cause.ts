@@ -24,7 +24,7 @@ import {
 } from '../../runner/index.ts';
 import {
   callersOf,
-  isLive,
+  isStateful,
   type Project,
   parsePlace,
   type Selected,
@@ -157,7 +157,7 @@ function handlerOf({ cwd, project, selected: { binding } }: Place, action: strin
   if (call === undefined) return { code: undefined };
 
   const text = sourceReader(project)(call.file) ?? '';
-  const wanted = isLive(binding) ? action : 'next';
+  const wanted = isStateful(binding) ? action : 'next';
   // The file may contain other bindings.
   const end = definitionEnd(text.split('\n'), call.line);
   const line = definitionsIn(text, call.file)

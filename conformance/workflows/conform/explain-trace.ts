@@ -29,7 +29,7 @@ import {
   acceptanceOf,
   builtGaps,
   guardAt,
-  isLive,
+  isStateful,
   type PlainReplayed,
   type Replayed,
   type ReplayModel,
@@ -326,7 +326,7 @@ function inCode(
       const shown = (place: string): string =>
         place === '' ? 'the binding names no `source`' : shownPath(project, place, cwd);
       // The debugger cannot follow a stateful system through its awaits or into another process.
-      if (isLive(on.about.selected.binding))
+      if (isStateful(on.about.selected.binding))
         return { place: shown(codePlace(binding.source(name), read, name)) };
       // A fresh instance of the code is needed, because an instance that has run may have cached
       // its results.

@@ -27,14 +27,14 @@ import {
   builtGaps,
   checkBinding,
   expectedStates,
-  isLive,
-  type LiveResult,
+  isStateful,
   loadSharedModel,
   loadSpec,
   loadWide,
   type Project,
   pathsOf,
   type Selected,
+  type StatefulResult,
   selectWithWide,
   shownPath,
   withChoice,
@@ -145,7 +145,7 @@ export async function compare(
     task.mode === 'exhaustive'
       ? Math.min(expectedStates(project, selected), task.maxStates ?? Number.POSITIVE_INFINITY)
       : 0;
-  let found: LiveResult;
+  let found: StatefulResult;
   try {
     found = await checkBinding(
       {
@@ -235,7 +235,7 @@ function programFor(
   // Guards are not counted in property-based tests, whose states may be unreachable.
   if (wide !== undefined) return KeptProgram.ofValues(model);
   const checked = withoutProperties(model);
-  if (isLive(binding)) return KeptProgram.ofValues(checked, { coverage });
+  if (isStateful(binding)) return KeptProgram.ofValues(checked, { coverage });
 
   const layoutFor =
     states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;

@@ -1,6 +1,6 @@
 /** Compares what the bindings of two versions check, beyond the formulas of their models. */
 import { callText, constantReader, createTla, isDeclared } from '../../runner/index.ts';
-import { isLive } from '../../runner/index-node.ts';
+import { isStateful } from '../../runner/index-node.ts';
 import { uniqueBy } from '../../support/index.ts';
 import type { Bound } from './bounds-node.ts';
 import { type Call, callOf } from './labels.ts';
@@ -17,7 +17,7 @@ export function removedChecks(before: Bound, after: Bound): readonly string[] {
  * @returns one such call for each action that still has the same number of parameters
  */
 function untried(before: Bound, after: Bound): readonly string[] {
-  if (!isLive(after.binding) || after.binding.live.listsActions) return [];
+  if (!isStateful(after.binding) || after.binding.live.listsActions) return [];
   const textOf = ({ action, parameters }: Call): string => callText(action, parameters);
   const shapeOf = ({ action, parameters }: Call): string => `${action}/${parameters.length}`;
   const now = callsIn(after);

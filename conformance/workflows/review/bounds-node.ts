@@ -20,7 +20,7 @@ import {
   explicit,
   finished,
   type Keyed,
-  LiveModel,
+  StatefulModel,
   StatefulSides,
   sidesOf,
   titleOf,
@@ -29,7 +29,7 @@ import {
 import {
   bindingsIn,
   findSpec,
-  isLive,
+  isStateful,
   loadSharedModel,
   loadSharedModule,
   loadWide,
@@ -136,7 +136,7 @@ export function boundTo(binding: AnyBinding, model: Model, only?: readonly strin
  * state, but a value that does not fit restarts the check, and would invalidate a recording.
  */
 export function boundAlone(job: ModelJob, binding: AnyBinding, model: Model): Bound {
-  if (isLive(binding) || job.method === 'wide') return boundTo(binding, model);
+  if (isStateful(binding) || job.method === 'wide') return boundTo(binding, model);
   const checked = withoutProperties(model);
   return { binding, model, program: new KeptProgram(checked, {}, initialLayout(checked)) };
 }
@@ -163,10 +163,13 @@ export function withCode<T>(
   use: <N extends Keyed>(side: Side<N>) => Promise<T>,
 ): Promise<T> {
   return kept.run(async (program) => {
-    if (!isLive(binding))
+    if (!isStateful(binding))
       return binding.open((typed) => use(new CodeSide(sidesOf(program, typed), labels, isHeld)));
 
-    const live = new LiveModel(program, binding.live, { root: rootOf(job), detectsGrowth: true });
+    const live = new StatefulModel(program, binding.live, {
+      root: rootOf(job),
+      detectsGrowth: true,
+    });
     try {
       await finished(live.prepare([]));
       return await use(

@@ -28,7 +28,7 @@ import {
 import {
   findSpec,
   fingerprintOf,
-  isLive,
+  isStateful,
   loadSharedModule,
   modelsOf,
   readsData,
@@ -183,7 +183,7 @@ export function generatedIn({ binding, wide }: Selected): number {
 
 function bindingSettings(selected: Selected): readonly Entry[] {
   const { binding, model, wide } = selected;
-  const live = isLive(binding) ? binding.live : undefined;
+  const live = isStateful(binding) ? binding.live : undefined;
   const values = {
     size: model.size,
     walks: JSON.stringify(model.walks),

@@ -8,9 +8,9 @@ import {
   type Entry,
   invalidBy,
   type Keyed,
-  type LiveModel,
   Reached,
   type Sameness,
+  type StatefulModel,
   stepHash,
   Unfinished,
 } from '../../runner/index.ts';
@@ -50,7 +50,7 @@ export interface Graph {
   readonly depth: number;
   readonly complete: boolean;
   /** The record of a stateful system's calls. */
-  readonly live: LiveModel | undefined;
+  readonly live: StatefulModel | undefined;
 }
 
 /** The path to a state: the states on it, and the labels of the steps between them. */
@@ -84,7 +84,7 @@ export interface Side<N extends Keyed> {
    */
   readonly refuted?: readonly number[];
   /** Set for a stateful system. */
-  readonly live?: LiveModel | undefined;
+  readonly live?: StatefulModel | undefined;
 }
 
 export interface ExploreOptions {

@@ -8,7 +8,7 @@
 
 import type { StateLink, StepDifference } from '../../explorer/index.ts';
 import { hasLimit } from '../../runner/index.ts';
-import { isChild, isLive } from '../../runner/index-node.ts';
+import { isChild, isStateful } from '../../runner/index-node.ts';
 import { type Bound, blameOldVersion, identityIn, modelIn, withCode } from './bounds-node.ts';
 import { search } from './check-node.ts';
 import { type Comparing, comparing, endIn, shownChanges } from './examples-node.ts';
@@ -75,7 +75,7 @@ export class GraphComparison {
     const isChildChanged = job.compares.code && [old, now].some(({ binding }) => isChild(binding));
     // A graph also counts the states just beyond the constraints, so the check's size comes first.
     const { states, transitions, depth, taken, hasPassed } = checked;
-    const isSized = own === undefined || (hasPassed && !isLive(now.binding));
+    const isSized = own === undefined || (hasPassed && !isStateful(now.binding));
     return {
       ...(isSized ? { states, transitions, depth, taken } : this.sizeOf(own)),
       ...(checked.unread !== undefined && { states: pairs[0]?.[2].count ?? 0 }),
@@ -111,7 +111,7 @@ export class GraphComparison {
     const hasOldModel = job.compares.code && modelIn([before.binding], job) !== undefined;
     if (!hasLimit(caveats, 'wrongKey') || !hasOldModel) return undefined;
     // A message with a random id also fails the test of the key, and may be harmless.
-    if (isLive(before.binding) && before.binding.live.network !== undefined) return undefined;
+    if (isStateful(before.binding) && before.binding.live.network !== undefined) return undefined;
 
     const old = await search(job, before, 2 * limit, { goOn }).catch(blameOldVersion);
     return hasLimit(old.caveats, 'wrongKey')
@@ -167,7 +167,9 @@ export class GraphComparison {
     const code = job.compares.code && !bindings.some(isChild);
     // A stateful system may leave out choices of its specification, so it does not show all changes
     // of the specification.
-    const isSame = bindings.every((binding) => binding.relation !== 'refines' && !isLive(binding));
+    const isSame = bindings.every(
+      (binding) => binding.relation !== 'refines' && !isStateful(binding),
+    );
     const old = code ? await this.code(before, spec && isSame).catch(blameOldVersion) : undefined;
     const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);
     const said = spec && (!isSame || old?.refuted.size !== 0) ? await oldSpec() : undefined;
@@ -191,7 +193,7 @@ export class GraphComparison {
     const { mayShareState, compares } = this.job;
     const { now } = this.versions;
     // Code that has passed alone may still fail beside the old version, through global state.
-    if (isLive(now.binding) || !checked.hasPassed || (mayShareState && compares.code))
+    if (isStateful(now.binding) || !checked.hasPassed || (mayShareState && compares.code))
       return this.code(now, true);
     if (old === undefined && !mayShareState) return undefined;
 

@@ -10,9 +10,9 @@ import {
   type Edge,
   edgesFrom,
   isList,
-  type LiveModel,
   merged,
   type NodeState,
+  type StatefulModel,
 } from '../../runner/index.ts';
 import { getOrCompute, groupBy } from '../../support/index.ts';
 
@@ -47,12 +47,12 @@ export class PairedCalls {
   /** False if some calls of the new version were left out. */
   isWhole = true;
   private readonly states: Map<string, PairedState> = new Map();
-  private readonly old: LiveModel;
-  private readonly now: LiveModel;
+  private readonly old: StatefulModel;
+  private readonly now: StatefulModel;
   /** The positions of the variables that both bindings read. */
   private readonly shared: readonly (readonly [old: number, now: number])[];
 
-  constructor(old: LiveModel, now: LiveModel) {
+  constructor(old: StatefulModel, now: StatefulModel) {
     this.old = old;
     this.now = now;
     this.shared = now.variables.read
@@ -155,7 +155,7 @@ function randomCall({ calls }: PairedState, random: Random): PairedCall | undefi
  * Uses the text of a call, because a version may rename a parameter. The first option of a choice
  * is the default, so a version may make more such choices.
  */
-function nameOf(live: LiveModel, edge: Edge): string {
+function nameOf(live: StatefulModel, edge: Edge): string {
   const choices = edge.action[CHOICES];
   const made = isList(choices) ? choices : [];
   return `${live.text(edge)} ${made.slice(0, made.findLastIndex((option) => option !== 0) + 1)}`;

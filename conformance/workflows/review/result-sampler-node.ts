@@ -7,7 +7,7 @@ import {
   type ResultWatcher,
   type Setting,
 } from '../../runner/index.ts';
-import { isLive } from '../../runner/index-node.ts';
+import { isStateful } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { bindingOf } from './bounds-node.ts';
 import type { ModelJob } from './job.ts';
@@ -41,7 +41,7 @@ export class Sampler implements ResultWatcher {
 
   static async of({ job, version, setting }: Sampled): Promise<Sampler> {
     const binding = await bindingOf(job[version], job);
-    if (binding === undefined || !isLive(binding))
+    if (binding === undefined || !isStateful(binding))
       throw new Error(`internal: there is no stateful binding ${job.binding}`);
     return new Sampler(
       (watcher) => binding.live.driver({ ...setting, watcher }),

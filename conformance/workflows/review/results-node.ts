@@ -7,7 +7,7 @@
  *
  * Tests: test/conformance/workflows/review/results.slow.test.ts and result-samples.test.ts.
  */
-import { type LiveModel, spaceTime } from '../../runner/index.ts';
+import { type StatefulModel, spaceTime } from '../../runner/index.ts';
 import { truncate } from '../../support/index.ts';
 import { answerOf, CONFORM_LIMITS, Pool } from '../../support/index-node.ts';
 import type { Comparing } from './examples-node.ts';
@@ -31,7 +31,7 @@ const SOME_CALLS = 'the results of only some calls were compared';
 export async function compareResults(
   job: ModelJob,
   versions: Comparing,
-  [old, now]: readonly [LiveModel | undefined, LiveModel | undefined],
+  [old, now]: readonly [StatefulModel | undefined, StatefulModel | undefined],
   goOn: () => boolean,
 ): Promise<ResultChanges> {
   const hasResults = [old, now].some((live) => live?.graph.options.driver.hasResults);
@@ -63,7 +63,7 @@ interface Version {
 async function versionOf(
   job: ModelJob,
   version: Sampled['version'],
-  live: LiveModel,
+  live: StatefulModel,
 ): Promise<Version> {
   const { constants, description } = live;
   const { timeout } = description;

@@ -5,7 +5,7 @@
  * both, or if the generators have made them from the same random choices.
  */
 import type { Divergence } from '../../runner/index.ts';
-import { isLive } from '../../runner/index-node.ts';
+import { isStateful } from '../../runner/index-node.ts';
 import { identityIn } from './bounds-node.ts';
 import { type Changes, distinct } from './changes.ts';
 import { type Comparing, labelIn, shownChanges, wayOf } from './examples-node.ts';
@@ -80,7 +80,7 @@ export class SampledChanges {
   /** Whether the code may take only some steps of its specification. */
   private hasChoice(): boolean {
     return [this.options.old, this.options.now].some(
-      ({ binding }) => binding.relation === 'refines' || isLive(binding),
+      ({ binding }) => binding.relation === 'refines' || isStateful(binding),
     );
   }
 

@@ -22,7 +22,7 @@ import {
   CHANCE_OR_CLOCK,
   uncheckedProperties,
 } from '../../runner/index.ts';
-import { isChild, isLive } from '../../runner/index-node.ts';
+import { isChild, isStateful } from '../../runner/index-node.ts';
 import { removedChecks } from './binding-checks.ts';
 import {
   type Bindings,
@@ -67,7 +67,7 @@ export async function searchModel(
       : { ...found, awaitsComparison: true };
   } catch (error) {
     // The comparison of the versions may tell better which edit has broken the binding.
-    const mayExplain = look === undefined && !isLive(bindings.after);
+    const mayExplain = look === undefined && !isStateful(bindings.after);
     if (error instanceof BindingError && mayExplain) return { awaitsComparison: true };
     throw error;
   }

@@ -6,8 +6,6 @@ import {
   evaluate,
   finished,
   isNotWritten,
-  type LiveModel,
-  liveModelOf,
   type Mismatch,
   type Pair,
   type PairCheck,
@@ -15,6 +13,8 @@ import {
   type SpecState,
   STUTTER,
   StateCollector,
+  type StatefulModel,
+  statefulModelOf,
 } from '../../runner/index.ts';
 import { getOrCompute, messageOf } from '../../support/index.ts';
 import type { Step } from './edges.ts';
@@ -28,7 +28,7 @@ const BATCH = 64;
 export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   refuted: readonly number[] = [];
   readonly boundsSteps: boolean;
-  readonly live: LiveModel | undefined;
+  readonly live: StatefulModel | undefined;
   private readonly sides: Sides<S, A>;
   private readonly labels: Labels;
   private readonly check: PairCheck<S, A> | undefined;
@@ -46,7 +46,7 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   /** @param isCompared whether each step is also compared with the specification */
   constructor(sides: Sides<S, A>, labels: Labels, isCompared: boolean) {
-    this.live = liveModelOf(sides);
+    this.live = statefulModelOf(sides);
     this.boundsSteps = !sides.traits.hasOpaqueStates && sides.program.actionConstraints.length > 0;
     this.sides = sides;
     this.labels = labels;

@@ -2,11 +2,11 @@
 import type { Tagged } from '../../../src/core/index.ts';
 import {
   CodeSuccessor,
-  type LiveModel,
   type OnPair,
   type Pair,
   type Run,
   type Sides,
+  type StatefulModel,
 } from '../../runner/index.ts';
 import { once } from '../../support/index.ts';
 import type { Step } from './edges.ts';
@@ -36,7 +36,7 @@ export interface Trails {
   /** The stops of the runs in which the test has asked the specification. */
   readonly compared: ReadonlySet<Stop>;
   /** The record of a stateful system's calls. */
-  readonly live: LiveModel | undefined;
+  readonly live: StatefulModel | undefined;
 }
 
 const START = -1;

@@ -175,7 +175,7 @@ export class Emitter {
   }
 
   /**
-   * The constants that type a whole binding. They fit `Spec` in runner/adapters/binding/typed.ts.
+   * The constants that type a whole binding. They fit `Spec` in runner/stateful/binding/typed.ts.
    */
   private specSections(): readonly string[] {
     const { handled, variables } = this.learned;

@@ -7,7 +7,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
 import type { AnyBinding } from '../../runner/index.ts';
-import { callersOf, isLive, packageRoot } from '../../runner/index-node.ts';
+import { callersOf, isStateful, packageRoot } from '../../runner/index-node.ts';
 import { attempt, listOf, uniqueBy } from '../../support/index.ts';
 
 /**
@@ -46,7 +46,7 @@ function filesIn(
 function codePathsOf(binding: AnyBinding): readonly string[] {
   const command = isRaftBinding(binding)
     ? binding.kit.command
-    : isLive(binding)
+    : isStateful(binding)
       ? binding.live.command
       : undefined;
   // The `.` of `go run .` exists in every folder, so it decides nothing.

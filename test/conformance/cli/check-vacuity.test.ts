@@ -137,7 +137,7 @@ describe('check', () => {
 });
 
 describe('conform', () => {
-  const LIVE = new URL('../../../conformance/runner/adapters/index.ts', import.meta.url);
+  const LIVE = new URL('../../../conformance/runner/stateful/index.ts', import.meta.url);
   const DIAL = String.raw`Init == x = 0
 Turn == x' = (x + 1) % 3
 Next == Turn

@@ -27,7 +27,7 @@ export function compiled(root: string): {
         'lockstep-consensus/core': [own('dist/src/core/published.d.ts')],
         'lockstep-consensus/replica': [own('dist/src/replica/index.d.ts')],
         'lockstep-consensus/conformance': [own('dist/conformance/index.d.ts')],
-        'lockstep-consensus/live': [own('dist/conformance/runner/adapters/index.d.ts')],
+        'lockstep-consensus/live': [own('dist/conformance/runner/stateful/index.d.ts')],
         'lockstep-consensus/vitest': [own('dist/conformance/workflows/vitest/index.d.ts')],
         vitest: [own('node_modules/vitest/dist/index.d.ts')],
         'fast-check': [own('node_modules/fast-check/lib/fast-check.d.ts')],

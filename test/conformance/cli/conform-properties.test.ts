@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Folder, spec } from './support.ts';
 
-const LIVE = new URL('../../../conformance/runner/adapters/index.ts', import.meta.url);
+const LIVE = new URL('../../../conformance/runner/stateful/index.ts', import.meta.url);
 const DIAL = String.raw`CONSTANT Top
 Init == x = 0
 Turn == x' = (x + 1) % 3

@@ -3,11 +3,11 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { moduleAddress } from '../../../conformance/support/threads.ts';
-import { module, project } from '../runner/adapters/support.ts';
+import { module, project } from '../runner/stateful/support.ts';
 
 const folder = project();
 const LIVE = JSON.stringify(
-  moduleAddress(new URL('../../../conformance/runner/adapters/index.ts', import.meta.url)),
+  moduleAddress(new URL('../../../conformance/runner/stateful/index.ts', import.meta.url)),
 );
 
 /** Enter needs more steps than a random trace has, and Leave needs the constant CanLeave. */

@@ -1,7 +1,7 @@
 /** `lockstep review` with stateful bindings. */
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { project } from '../runner/adapters/support.ts';
+import { project } from '../runner/stateful/support.ts';
 
 const folder = project();
 

@@ -2,7 +2,7 @@
  * Recovers the lines that a program printed from the files of a container runtime. Other lines pass
  * through unchanged.
  */
-import type { Fields } from '../../adapters/contract/contract.ts';
+import type { Fields } from '../../stateful/contract/contract.ts';
 import { type LogSource, parsed, refuseCompressed } from './lines.ts';
 
 export interface PrintedLine {

@@ -11,7 +11,7 @@ import {
   usageError,
 } from '../../../checker/index.ts';
 import { attempt, GZIP, hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
-import { type Fields, isFields, type Json } from '../../adapters/contract/contract.ts';
+import { type Fields, isFields, type Json } from '../../stateful/contract/contract.ts';
 import { repeatedKeys, repeatText } from './repeated-keys.ts';
 
 export interface LogSource {

@@ -4,7 +4,7 @@
  */
 import { TOO_DEEP } from '../../../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../../../support/index.ts';
-import type { Fields } from '../../adapters/contract/contract.ts';
+import type { Fields } from '../../stateful/contract/contract.ts';
 import { printedLines } from './containers.ts';
 import { endOfObject, isDeepLine, type LogSource, noteTorn, parsed, refusal } from './lines.ts';
 import { type RepeatedKey, repeatedKeys } from './repeated-keys.ts';

@@ -3,7 +3,7 @@
  * them if a child logger has the same field, and `JSON.parse` keeps only the last value.
  */
 import { truncate } from '../../../support/index.ts';
-import type { Fields } from '../../adapters/contract/contract.ts';
+import type { Fields } from '../../stateful/contract/contract.ts';
 
 export interface RepeatedKey {
   /** The keys and indexes that lead to it, and the key itself. */

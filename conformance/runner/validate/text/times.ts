@@ -1,5 +1,5 @@
 /** Reads the times in a line of a log, and says how each is written. */
-import { isFields, isList, type Json } from '../../adapters/contract/contract.ts';
+import { isFields, isList, type Json } from '../../stateful/contract/contract.ts';
 import type { LoggerLine } from './logger-lines.ts';
 
 /** How a time is written. Reports print these words. */

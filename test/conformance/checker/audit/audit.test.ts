@@ -5,7 +5,7 @@ import { NATIVES } from '../../../../conformance/checker/compile/natives/natives
 import { value } from '../../../../conformance/checker/compile/natives/support.ts';
 import { simulateModel } from '../../../../conformance/checker/explore/simulate.ts';
 import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
-import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';
 

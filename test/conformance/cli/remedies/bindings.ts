@@ -5,13 +5,13 @@ import {
   liveBinding,
   traceBinding,
   type World,
-} from '../../../../conformance/runner/adapters/index.ts';
+} from '../../../../conformance/runner/stateful/index.ts';
 import {
   type ExpectOptions,
   expectLockstep,
   expectReplay,
 } from '../../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../../runner/adapters/support.ts';
+import { module, project } from '../../runner/stateful/support.ts';
 import { type Check, outcomeOf, type Remedy } from './remedy.ts';
 
 const traceOf = (...values: readonly number[]): string =>

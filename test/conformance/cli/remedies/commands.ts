@@ -16,7 +16,7 @@ None == CHOOSE n : n \\notin Nat
 Defined == x # None
 Guarded == x > 9 => x = 0`;
 
-const LIVE = new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url);
+const LIVE = new URL('../../../../conformance/runner/stateful/index.ts', import.meta.url);
 const MAY_STOP = 'CHECK_DEADLOCK FALSE';
 const SMALL = `INVARIANT Small ${MAY_STOP}`;
 const FOLDER = 'check . --workers 1';

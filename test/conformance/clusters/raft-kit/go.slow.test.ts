@@ -6,7 +6,7 @@ import { gapsIn } from '../../../../conformance/runner/index.ts';
 import { libraryFiles } from '../../../../conformance/workflows/init/language.ts';
 import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
-import { runIn } from '../../runner/adapters/toolchains.ts';
+import { runIn } from '../../runner/stateful/toolchains.ts';
 import { reportOf } from './planted.ts';
 
 const FOLDER = fileURLToPath(new URL('go', import.meta.url));

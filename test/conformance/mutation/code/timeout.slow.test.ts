@@ -3,7 +3,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../../../conformance/runner/project/folder.ts';
-import { project } from '../../runner/adapters/support.ts';
+import { project } from '../../runner/stateful/support.ts';
 
 const folder = project();
 mkdirSync(join(folder.path, 'node_modules'));

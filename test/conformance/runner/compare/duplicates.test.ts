@@ -7,7 +7,7 @@ import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import type { Tla, TlaValue } from '../../../../conformance/runner/compare/tla.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
-import { check, module, project } from '../adapters/support.ts';
+import { check, module, project } from '../stateful/support.ts';
 import { lockstep } from './at-once.ts';
 
 const folder = project();

@@ -1,7 +1,7 @@
 /** Nodes, and the network that Lockstep supplies for them. */
 import { describe, expect, test } from 'vitest';
 import { each, role } from '../../../../conformance/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { check } from './support.ts';
 
 const folder = project();

@@ -1,6 +1,6 @@
 /** An acceptance of a departure covers only the steps for which its condition holds. */
 import { describe, expect, test } from 'vitest';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { acquire, check, LOCK, type Lock, lock, SHIP, ship } from './support.ts';
 
 const folder = project();

@@ -1,7 +1,7 @@
 /** Lockstep infers the steps that follow an event's own step from the states. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Patterns } from '../../../../conformance/runner/pure/patterns.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import {
   type Answer,
   acquire,

@@ -1,7 +1,7 @@
 /** An event is compared with the step that the binding says it means, and with no other. */
 import { describe, expect, test } from 'vitest';
 import { role } from '../../../../conformance/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { acquire, advised, check, LOCK, type Lock, lock, release } from './support.ts';
 
 const folder = project();

@@ -1,7 +1,7 @@
 /** Bugs whose effect is a legal step of the specification, but the step of another event. */
 import { expect, test } from 'vitest';
 import { role } from '../../../../conformance/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { check } from './support.ts';
 
 const folder = project();

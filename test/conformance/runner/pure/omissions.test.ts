@@ -1,7 +1,7 @@
 /** Pure code must be able to take each step that the specification enables. */
 import { describe, expect, test } from 'vitest';
 import { anyBinding } from '../../../../conformance/index.ts';
-import { conform, module, project } from '../adapters/support.ts';
+import { conform, module, project } from '../stateful/support.ts';
 import { acquire, check, LOCK, type Lock, lock, SHIP, ship } from './support.ts';
 
 const folder = project();

@@ -1,7 +1,7 @@
 /** The printed table passes correct code, and does not follow the bug of wrong code. */
 import { describe, expect, test } from 'vitest';
 import { gapsIn } from '../../../../conformance/runner/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { acquire, advised, check, LOCK, type Lock, lock, release, SHIP, ship } from './support.ts';
 
 const folder = project();

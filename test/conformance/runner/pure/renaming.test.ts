@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { each, role } from '../../../../conformance/index.ts';
-import { project } from '../adapters/support.ts';
+import { project } from '../stateful/support.ts';
 import { acquire, advised, check, type Lock, release } from './support.ts';
 
 const folder = project();

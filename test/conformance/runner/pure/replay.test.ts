@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
-import { project } from '../adapters/support.ts';
+import { project } from '../stateful/support.ts';
 import { bind, SHIP, ship } from './support.ts';
 
 const folder = project();

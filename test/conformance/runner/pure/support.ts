@@ -4,7 +4,7 @@ import { pureBinding } from '../../../../conformance/index.ts';
 import { acceptingLines, gapsIn } from '../../../../conformance/runner/index.ts';
 import type { Search } from '../../../../conformance/workflows/conform/model-report.ts';
 import type { Folder } from '../../cli/support.ts';
-import { conform, module } from '../adapters/support.ts';
+import { conform, module } from '../stateful/support.ts';
 
 export const LOCK = module(
   'Lock',

@@ -1,6 +1,6 @@
 /** The specification's value decides how a plain value of pure code is read. */
 import { describe, expect, test } from 'vitest';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { check } from './support.ts';
 
 const folder = project();

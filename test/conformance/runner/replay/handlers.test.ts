@@ -8,13 +8,13 @@ import {
   liveBinding,
   traceBinding,
   type World,
-} from '../../../../conformance/runner/adapters/index.ts';
+} from '../../../../conformance/runner/stateful/index.ts';
 import {
   expectLockstep,
   expectReplay,
   replayTests,
 } from '../../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { quintTrace } from './itf.ts';
 
 const folder = project();

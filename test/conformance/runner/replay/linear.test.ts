@@ -9,10 +9,10 @@ import {
   traceBinding,
   UNCHANGED,
   type World,
-} from '../../../../conformance/runner/adapters/index.ts';
+} from '../../../../conformance/runner/stateful/index.ts';
 import { expectRefusal, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
 import { SEED } from '../../../seed.ts';
-import { counter, module, project } from '../adapters/support.ts';
+import { counter, module, project } from '../stateful/support.ts';
 import { quintTrace, type State } from './itf.ts';
 
 const folder = project();

@@ -1,7 +1,7 @@
 /** Replays on stateful systems: objects, async code, races, networks and child processes. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
 import {
   expectRefusal,
@@ -9,12 +9,12 @@ import {
   replayTests,
 } from '../../../../conformance/workflows/vitest/index.ts';
 import { isAlive } from '../../../processes.ts';
-import { both, type Counter, counter, project, step } from '../adapters/support.ts';
+import { both, type Counter, counter, project, step } from '../stateful/support.ts';
 
 const folder = project();
 const root = folder.path;
 const LIVE = JSON.stringify(
-  moduleAddress(new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)),
+  moduleAddress(new URL('../../../../conformance/runner/stateful/index.ts', import.meta.url)),
 );
 
 /** Writes a trace with one state per line, and returns its path. */

@@ -1,9 +1,9 @@
 /** Long traces of nodes that exchange messages. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { liveBinding, type World } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding, type World } from '../../../../conformance/runner/stateful/index.ts';
 import { expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 
 const folder = project();
 

@@ -1,11 +1,11 @@
 /** A trace binding whose `read` leaves out nested fields. */
 import { describe, expect, test } from 'vitest';
-import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { toJson } from '../../../../conformance/runner/compare/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
+import { liveBinding, traceBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
 import { expectLockstep, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 import { quintTrace } from './itf.ts';
 
 const folder = project();
@@ -132,7 +132,7 @@ test('the verdict says if whole variables are compared but never change', async 
 
 test('the JSON names the fields that were left out', async () => {
   const live = moduleAddress(
-    new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url),
+    new URL('../../../../conformance/runner/stateful/index.ts', import.meta.url),
   );
   folder.write({
     'binding.mjs': `import { traceBinding } from ${JSON.stringify(live)};

@@ -1,9 +1,9 @@
 /** Replay of ITF traces without a specification. */
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { toJson } from '../../../../conformance/runner/compare/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
+import { liveBinding, traceBinding } from '../../../../conformance/runner/stateful/index.ts';
 import type { ItfValue } from '../../../../conformance/traces/index.ts';
 import {
   expectLockstep,
@@ -11,7 +11,7 @@ import {
   expectReplay,
   readTraces,
 } from '../../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../adapters/support.ts';
+import { module, project } from '../stateful/support.ts';
 
 const folder = project();
 const recorded = (name: string): string => join(import.meta.dirname, 'itf', `${name}.itf.json`);

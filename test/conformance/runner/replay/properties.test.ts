@@ -1,9 +1,9 @@
 /** A replay checks the configuration's properties along each trace. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { expectRefusal, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
-import { counter, module, project } from '../adapters/support.ts';
+import { counter, module, project } from '../stateful/support.ts';
 
 const folder = project();
 const root = folder.path;

@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { Random } from '../../../../conformance/checker/index.ts';
 import { SEED } from '../../../seed.ts';
 import { realToolchain } from '../../engines/real.ts';
-import { project } from '../adapters/support.ts';
+import { project } from '../stateful/support.ts';
 import { quintTrace, type State } from './itf.ts';
 
 const STEPS = 10_000;

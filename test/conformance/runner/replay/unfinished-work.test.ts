@@ -1,8 +1,8 @@
 /** A replay fires the timers that calls leave behind, and looks for the end of each wait. */
 import { describe, expect, test } from 'vitest';
-import { liveBinding, traceBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding, traceBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
-import { Counter, counter, module, project } from '../adapters/support.ts';
+import { Counter, counter, module, project } from '../stateful/support.ts';
 import { quintTrace } from './itf.ts';
 
 const folder = project();

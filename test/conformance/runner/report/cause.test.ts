@@ -6,7 +6,7 @@ import {
   excerptLines,
 } from '../../../../conformance/runner/report/excerpt.ts';
 import { frameText, userFrames } from '../../../../conformance/support/stack.ts';
-import { both, check, counter, project, step } from '../adapters/support.ts';
+import { both, check, counter, project, step } from '../stateful/support.ts';
 import { doorProject } from './door.ts';
 
 const folder = project();

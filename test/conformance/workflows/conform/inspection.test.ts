@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from 'vitest';
-import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';
 
@@ -112,7 +112,7 @@ test('an action property must hold for each step of the specification within a s
 
 test('`lockstep conform` exits with 12 for a violated invariant and with 10 for a false ASSUME', async () => {
   folder.write({
-    'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)}';
+    'binding.mjs': `import { liveBinding } from '${new URL('../../../../conformance/runner/stateful/index.ts', import.meta.url)}';
 export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), handlers: { Add: (s) => s.x < 2 && (s.x += s.x + 1) }, read: (s) => s });`,
   });
   write('INVARIANT Small');

@@ -21,7 +21,7 @@ import {
   type ModelReport,
 } from '../../../../conformance/workflows/conform/model-report.ts';
 import { emptyReport } from '../../../../conformance/workflows/conform/run.ts';
-import { module, project } from '../../runner/adapters/support.ts';
+import { module, project } from '../../runner/stateful/support.ts';
 
 const count = fc.nat(9);
 const names = fc.shuffledSubarray(['A', 'B', 'C']);
@@ -182,7 +182,7 @@ test('no verdict is made from a gap whose acceptance has not been looked up', ()
 describe('the order of two trace files does not change what was not tried', () => {
   const folder = project();
   const api = moduleAddress(
-    new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url),
+    new URL('../../../../conformance/runner/stateful/index.ts', import.meta.url),
   );
   const upTo = (last: number): string =>
     Array.from({ length: last + 1 }, (_, x) => JSON.stringify({ x })).join('\n');

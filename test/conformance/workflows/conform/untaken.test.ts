@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from 'vitest';
-import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder, spec } from '../../cli/support.ts';
 

@@ -11,7 +11,7 @@ import { LANGUAGES } from '../../../../conformance/workflows/init/language.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';
 import { realToolchain } from '../../engines/real.ts';
-import { TOOLCHAIN_ENV } from '../../runner/adapters/toolchains.ts';
+import { TOOLCHAIN_ENV } from '../../runner/stateful/toolchains.ts';
 import { FIGURE_8, withBugOfReadme } from './figure-8.ts';
 
 const plantBugOfReadme = (folder: Folder): void =>

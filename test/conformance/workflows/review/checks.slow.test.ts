@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { liveBinding } from '../../../../conformance/runner/adapters/binding/binding.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/binding/binding.ts';
 import {
   type Checks,
   changedChecks,

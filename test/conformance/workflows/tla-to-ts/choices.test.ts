@@ -1,6 +1,6 @@
 /** The type that `codegen` writes for choices that depend on the state. */
 import { expect, test } from 'vitest';
-import { module, project } from '../../runner/adapters/support.ts';
+import { module, project } from '../../runner/stateful/support.ts';
 
 const folder = project();
 

@@ -1,8 +1,8 @@
 /** The types that `codegen --live` writes for handlers, and whether the runner agrees with them. */
 import { expect, test } from 'vitest';
-import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { module, project } from '../../runner/adapters/support.ts';
+import { module, project } from '../../runner/stateful/support.ts';
 
 const folder = project();
 const CODEGEN = ['codegen', 'Player.tla', '--live', '--out', 'types.ts'];

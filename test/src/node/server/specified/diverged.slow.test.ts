@@ -3,7 +3,7 @@
  * spec/safeguards.
  */
 import { expect, it } from 'vitest';
-import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { Ledger } from '../../../../../src/node/server/recovery/ledger.ts';
 import { DivergedError } from '../../../../../src/replica/diverged.ts';

@@ -3,7 +3,7 @@
  * candidate.
  */
 import { expect, it } from 'vitest';
-import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
 import type { Settings } from '../../../../../src/node/server/contract/server.ts';

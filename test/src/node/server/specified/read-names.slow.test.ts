@@ -3,7 +3,7 @@
  * names of reads as opaque.
  */
 import { describe, expect, it } from 'vitest';
-import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { propertiesOf } from '../../../../../src/core/assert.ts';
 import { read } from '../../../../../src/core/index.ts';

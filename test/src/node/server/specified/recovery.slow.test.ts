@@ -1,6 +1,6 @@
 /** Compares the decisions about old data directories, as servers make them, with spec/recovery. */
 import { expect, it } from 'vitest';
-import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { examine } from '../../../../../src/node/server/recovery/history.ts';
 import { Ledger } from '../../../../../src/node/server/recovery/ledger.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { asGiven } from '../../../../../src/core/assert.ts';
 import type { Application } from '../../../../../src/node/server/contract/application.ts';

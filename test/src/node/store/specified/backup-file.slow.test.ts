@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { contents } from '../../../../../conformance/clusters/backup/file.ts';
-import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
+import { liveBinding } from '../../../../../conformance/runner/stateful/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
 import { readSnapshotFile, snapshotLines } from '../../../../../src/node/library/snapshot-file.ts';
 import { StoreError } from '../../../../../src/node/server/disk/identity.ts';
