@@ -200,7 +200,7 @@ const conformance = [
     'replay-knows-no-kind',
     'The replay and the property-based tests get their sides from kinds.ts, or from a caller.',
     {
-      path: '^conformance/runner/(replay/(index|behaviours)|wide/(comparer|focus|test-node))\\.ts$',
+      path: '^conformance/runner/(replay/(index|behaviours)|wide/(comparer|focus|test))\\.ts$',
     },
     { path: '^conformance/runner/(mapped|declared|pure|stateful)/' },
   ),

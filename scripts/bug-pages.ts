@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
-import { pageFolder, serve } from '../conformance/explorer/open/serve-node.ts';
+import { pageFolder, serve } from '../conformance/explorer/open/serve.ts';
 import { findBrokenState } from './bug-pages/find.ts';
 import { builtLibrary, builtTexts } from './bug-pages/library.ts';
 import { HASHES_FILE, PUBLIC } from './bug-pages/previews.ts';

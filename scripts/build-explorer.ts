@@ -82,7 +82,7 @@ async function buildPage(): Promise<void> {
   // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
   const { faultLists } = await import('../conformance/bindings/mutants.ts');
-  const { codeTexts } = await import('../conformance/explorer/code/texts-node.ts');
+  const { codeTexts } = await import('../conformance/explorer/code/texts.ts');
   const included = new Set<string>();
   await build({
     configFile: false,

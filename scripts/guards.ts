@@ -12,7 +12,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { known } from '../conformance/bindings/known.ts';
 import { faultLists } from '../conformance/bindings/mutants.ts';
-import { generateAll, mutatedCodeOf } from '../conformance/mutation/code/survey-node.ts';
+import { generateAll, mutatedCodeOf } from '../conformance/mutation/code/survey.ts';
 import { failuresOf, guardsOf, type MutateResult } from './guards/select.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));

@@ -20,7 +20,7 @@ import {
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
-import { resolvePreviews } from '../conformance/explorer/open/previews-node.ts';
+import { resolvePreviews } from '../conformance/explorer/open/previews.ts';
 import { hostedExplorer } from '../conformance/runner/project/settings.ts';
 import { allCoverage } from './models/features/index.ts';
 import { GENERATED, SOURCES, siteBase } from './site/pages.ts';

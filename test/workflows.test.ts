@@ -10,7 +10,7 @@ import { parse } from 'yaml';
 import { issuesOf } from '../conformance/support/package.ts';
 import { shareOf } from '../conformance/support/shards.ts';
 import { sumOf } from '../conformance/support/text/format.ts';
-import { modelsNamed } from '../conformance/workflows/crosscheck/models-node.ts';
+import { modelsNamed } from '../conformance/workflows/crosscheck/models.ts';
 import { modelsOf } from '../scripts/models/manifest.ts';
 import { allChecks, protocolOf } from '../scripts/nightly/checks.ts';
 import { jobsOf, selected } from '../scripts/nightly/jobs.ts';

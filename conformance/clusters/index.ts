@@ -31,5 +31,5 @@ export {
   simulateAll,
   storyOf,
   verdictOf,
-} from './simulation/seeds-node.ts';
+} from './simulation/seeds.ts';
 export { loadMachine } from './simulation/user-machine.ts';

@@ -11,8 +11,8 @@ export {
 export { definitionPlace } from './api/host.ts';
 export type { Served } from './api/served.ts';
 export type { LogsSubject, SpecSubject, UserFunction } from './api/types.ts';
-export { functionAt, functionsOf } from './open/code-node.ts';
-export { withCommitted } from './open/committed-node.ts';
+export { functionAt, functionsOf } from './open/code.ts';
+export { withCommitted } from './open/committed.ts';
 export {
   type At,
   atOf,
@@ -27,9 +27,9 @@ export {
   SUBJECT_FILE,
   subjectOf,
   wordsFor,
-} from './open/links-node.ts';
-export { type Made, openBrowser, pageFolder, serve } from './open/serve-node.ts';
-export { checkSite, writeSite } from './open/site-node.ts';
+} from './open/links.ts';
+export { type Made, openBrowser, pageFolder, serve } from './open/serve.ts';
+export { checkSite, writeSite } from './open/site.ts';
 export { stepDifference } from './open/step-difference.ts';
 export {
   checkSubject,
@@ -41,6 +41,6 @@ export {
   storyLink,
   storyNames,
   subjectTitle,
-} from './open/subjects-node.ts';
+} from './open/subjects.ts';
 export type { Machine, State } from './session/machine.ts';
 export { waysThrough } from './session/search.ts';

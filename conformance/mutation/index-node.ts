@@ -1,9 +1,9 @@
 /** The exports of this folder that need Node. */
-export { type Changed, changedLines, commitOf, FETCH_ALL } from './changes-node.ts';
-export { mutantWorker } from './code/child-node.ts';
+export { type Changed, changedLines, commitOf, FETCH_ALL } from './changes.ts';
+export { mutantWorker } from './code/child.ts';
 export { armOf, memberName } from './code/forms.ts';
 export { functionOf, type GeneratedMutant } from './code/generate.ts';
-export { mutantPool } from './code/run-node.ts';
+export { mutantPool } from './code/run.ts';
 export {
   faultListsOf,
   type MutationResult,
@@ -13,14 +13,14 @@ export {
   runSeeded,
   usualModels,
   type Watcher,
-} from './code/select-node.ts';
-export { codeInputs, escapeIn } from './code/self-contained-node.ts';
+} from './code/select.ts';
+export { codeInputs, escapeIn } from './code/self-contained.ts';
 export {
   type Compiler,
   importsOf,
   loadCompiler,
   transpile,
-} from './code/sources-node.ts';
-export { type Asked, generateAll, survey } from './code/survey-node.ts';
+} from './code/sources.ts';
+export { type Asked, generateAll, survey } from './code/survey.ts';
 export type { ModelSetup } from './spec/original.ts';
-export { mutateSpecification, type SpecRequest, type SpecResult } from './spec/run-node.ts';
+export { mutateSpecification, type SpecRequest, type SpecResult } from './spec/run.ts';

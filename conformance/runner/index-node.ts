@@ -127,7 +127,7 @@ export {
   type Unlisted,
   unlistedModels,
 } from './project/unlisted.ts';
-export { guardAt, returnTaken } from './replay/code-guard-node.ts';
+export { guardAt, returnTaken } from './replay/code-guard.ts';
 export {
   type Generating,
   generateTraces,
@@ -135,10 +135,10 @@ export {
   RUNS,
   STEPS,
   type TraceOrigin,
-} from './replay/generate-node.ts';
+} from './replay/generate.ts';
 export { ReplayModel } from './replay/model.ts';
-export type { PlainReplayed } from './replay/plain-node.ts';
-export { isPlantedBug, type Replayed, Session } from './replay/session-node.ts';
+export type { PlainReplayed } from './replay/plain.ts';
+export { isPlantedBug, type Replayed, Session } from './replay/session.ts';
 export { type Colors, colorsFor } from './report/colors.ts';
 export {
   coverageLine,
@@ -180,8 +180,8 @@ export {
   seeMarkdown,
 } from './report/github.ts';
 export { junit } from './report/junit.ts';
-export { page, summary } from './report/page-node.ts';
-export { sarif } from './report/sarif-node.ts';
+export { page, summary } from './report/page.ts';
+export { sarif } from './report/sarif.ts';
 export {
   COMMAND,
   isChild,
@@ -199,7 +199,7 @@ export {
   type LogsRequest,
   type LogsResult,
   validateLogs,
-} from './validate/files-node.ts';
+} from './validate/files.ts';
 export type { Acceptances } from './validate/gaps.ts';
 export type { OrdinaryOptions } from './validate/ordinary.ts';
 export { MAX_CANDIDATES } from './validate/pass.ts';
@@ -209,5 +209,5 @@ export {
   unbounded,
   wideConfig,
   wideModelsOf,
-} from './wide/models-node.ts';
-export { testWide } from './wide/test-node.ts';
+} from './wide/models.ts';
+export { testWide } from './wide/test.ts';

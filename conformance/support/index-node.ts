@@ -59,7 +59,7 @@ export {
   readText,
   readTextFile,
 } from './read.ts';
-export { nodeGlobal } from './realm/global-node.ts';
+export { nodeGlobal } from './realm/global.ts';
 export { type Read, seenIn, withList } from './seen.ts';
 export {
   dropShare,

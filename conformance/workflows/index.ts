@@ -69,7 +69,7 @@ export {
   repeatArguments,
   SIZES,
   type Size,
-} from './crosscheck/models-node.ts';
+} from './crosscheck/models.ts';
 export {
   type CrosscheckVerdict,
   crosscheck,
@@ -133,9 +133,9 @@ export {
   namesSpecification,
   noteChoice,
 } from './names/resolve.ts';
-export type { CheckChange } from './review/checks-node.ts';
+export type { CheckChange } from './review/checks.ts';
 export type { ModelChange, ModelReview, Violated } from './review/job.ts';
-export type { Counterpart, Side } from './review/places-node.ts';
+export type { Counterpart, Side } from './review/places.ts';
 export type { ReviewWatcher } from './review/request.ts';
 export {
   type ActionChange,
@@ -143,7 +143,7 @@ export {
   defaultEntryIn,
   type Review,
   runReview,
-} from './review/run-node.ts';
+} from './review/run.ts';
 export type { StepOutcome } from './review/shown-example.ts';
 export {
   brokenIn,
@@ -158,6 +158,6 @@ export {
   unusedData,
   weakenedName,
 } from './review/verdict.ts';
-export { askApalache } from './tla-to-ts/apalache-node.ts';
+export { askApalache } from './tla-to-ts/apalache.ts';
 export { generateTypes } from './tla-to-ts/emit.ts';
 export { runAsTlc } from './tlc/run.ts';

@@ -239,7 +239,7 @@ const localRequire: Plugin = {
  */
 const ofCommandLine = (path: string): boolean =>
   /^conformance\/(cli\/|workflows\/check\/|runner\/project\/|support\/shards)/.test(path) ||
-  /^conformance\/runner\/report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$/.test(path);
+  /^conformance\/runner\/report\/(finding|github|junit|coverage|colors|page|sarif)\.ts$/.test(path);
 
 /**
  * Groups modules into chunks, because loading another file costs as much as compiling many

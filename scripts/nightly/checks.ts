@@ -11,10 +11,7 @@ import { type BoundModel, titleOf } from '../../conformance/runner/compare/bindi
 import { packageRoot } from '../../conformance/runner/project/folder.ts';
 import { folderOfProtocol } from '../../conformance/support/package.ts';
 import { DEPTH } from '../../conformance/support/random.ts';
-import {
-  modelsNamed,
-  repeatArguments,
-} from '../../conformance/workflows/crosscheck/models-node.ts';
+import { modelsNamed, repeatArguments } from '../../conformance/workflows/crosscheck/models.ts';
 import type { Subject } from '../../conformance/workflows/crosscheck/run.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';

@@ -7,7 +7,7 @@ import type { ToolName } from '../../conformance/engines/tools/locate.ts';
 import { packageRoot } from '../../conformance/runner/project/folder.ts';
 import { shellWords } from '../../conformance/support/text/escape.ts';
 import { roundSeconds } from '../../conformance/support/text/format.ts';
-import { openEngines } from '../../conformance/workflows/crosscheck/models-node.ts';
+import { openEngines } from '../../conformance/workflows/crosscheck/models.ts';
 import type { Check, Part } from './checks.ts';
 import type { Failure, Output } from './judge.ts';
 

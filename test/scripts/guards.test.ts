@@ -3,7 +3,7 @@
  * lacks.
  */
 import { expect, it } from 'vitest';
-import { loadCompiler } from '../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../conformance/mutation/code/sources.ts';
 import { failuresOf, guardsOf } from '../../scripts/guards/select.ts';
 import { mutantsOf } from '../conformance/mutation/code/mutants-of.ts';
 

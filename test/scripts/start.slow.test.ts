@@ -2,8 +2,8 @@
 
 import { expect, onTestFinished, test } from 'vitest';
 import { bindings, faultLists } from '../../conformance/bindings/index.ts';
-import { writeCopy } from '../../conformance/mutation/code/sources-node.ts';
-import { generateAll, mutatedCodeOf } from '../../conformance/mutation/code/survey-node.ts';
+import { writeCopy } from '../../conformance/mutation/code/sources.ts';
+import { generateAll, mutatedCodeOf } from '../../conformance/mutation/code/survey.ts';
 import { anyBinding } from '../../conformance/runner/index.ts';
 import { packageRoot, selectWithWide } from '../../conformance/runner/index-node.ts';
 import { builtInProject } from '../../conformance/runner/project/project.ts';

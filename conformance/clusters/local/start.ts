@@ -6,7 +6,7 @@ import { PRIVATE } from '../../../src/node/server/disk/files.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { checkSeries, checkWritable } from '../../support/index-node.ts';
-import { TRACE_LOGS } from '../trace-logs-node.ts';
+import { TRACE_LOGS } from '../trace-logs.ts';
 import { type Folder, openFolder, Roster } from './folder.ts';
 import { Members, Nodes, Ports } from './nodes.ts';
 

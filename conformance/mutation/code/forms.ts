@@ -1,7 +1,7 @@
 /** Recognizes the forms of ts-pattern, immer, classes and assignments in a syntax tree. */
 
 import type { BinaryExpression, ClassElement, Expression, Node } from 'typescript';
-import type { Compiler } from './sources-node.ts';
+import type { Compiler } from './sources.ts';
 
 /** One `.with(PATTERN, ..., HANDLER)` or `.when(GUARD, HANDLER)` of a `match`. */
 export interface Arm {

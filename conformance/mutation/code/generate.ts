@@ -13,7 +13,7 @@ import { oldValueOperator } from './operator-old-values.ts';
 import { orderOperator } from './operator-order.ts';
 import { quorumOperator } from './operator-quorums.ts';
 import { syntaxOperator } from './operator-syntax.ts';
-import { type Compiler, type Sources, typedProgram } from './sources-node.ts';
+import { type Compiler, type Sources, typedProgram } from './sources.ts';
 
 /** A generated mutant and its place in the source. */
 export interface GeneratedMutant extends Bug, TextEdit {

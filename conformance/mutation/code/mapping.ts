@@ -5,7 +5,7 @@
 
 import type { Node, SourceFile } from 'typescript';
 import { descendants } from './operator.ts';
-import type { Compiler } from './sources-node.ts';
+import type { Compiler } from './sources.ts';
 
 /** The fields of a binding that run the code. All other fields are mapping. */
 const CODE_FIELDS: readonly string[] = ['code', 'create', 'handlers'];

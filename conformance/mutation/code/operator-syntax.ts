@@ -12,7 +12,7 @@ import type {
 } from 'typescript';
 import { type Arm, armOf, isInRecipe } from './forms.ts';
 import { type Change, type Context, type Operator, replaced, withoutField } from './operator.ts';
-import type { Compiler } from './sources-node.ts';
+import type { Compiler } from './sources.ts';
 
 /** Maps an ordering to the one that differs for equal operands, and an equality to its negation. */
 const NEIGHBOURS: Readonly<Record<string, string>> = {

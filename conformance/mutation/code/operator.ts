@@ -2,7 +2,7 @@
 
 import type { Block, Expression, Node, ObjectLiteralExpression, TypeChecker } from 'typescript';
 import { counterOf } from './forms.ts';
-import type { Compiler } from './sources-node.ts';
+import type { Compiler } from './sources.ts';
 
 export interface Context {
   readonly ts: Compiler;

@@ -9,7 +9,7 @@ import { getOrCompute } from '../../support/index.ts';
 import type { Span, TextEdit } from '../edit.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { descendants } from './operator.ts';
-import type { Compiler, Sources } from './sources-node.ts';
+import type { Compiler, Sources } from './sources.ts';
 
 /**
  * The name of the global variable that holds the switch. It must be set before the copy is loaded.

@@ -44,7 +44,7 @@ import type { Selected } from '../project/project.ts';
 import { isStateful, type LiveBinding } from '../stateful/binding/binding.ts';
 import { checkStateful, type StatefulResult } from '../stateful/check/check.ts';
 import { StatefulSides } from '../stateful/model/sides.ts';
-import { testWide, type WideOptions } from '../wide/test-node.ts';
+import { testWide, type WideOptions } from '../wide/test.ts';
 import { Inspection } from './inspection.ts';
 import { limitOf } from './stops.ts';
 import { withTemporalProperties } from './temporal.ts';

@@ -38,8 +38,8 @@ import { labelsFor } from '../stateful/model/model.ts';
 import { type Behaviours, ofCode, ofSpecification } from './behaviours.ts';
 import { type Fit, follow } from './follow.ts';
 import { type NamedTrace, Replayer, type ReplayResult } from './index.ts';
-import { StatefulReplayer } from './live-node.ts';
 import { TraceProperties } from './properties.ts';
+import { StatefulReplayer } from './stateful.ts';
 
 export interface Configured {
   readonly selected: Selected;

@@ -24,7 +24,7 @@ import { boundTo } from './of-config.ts';
 
 /**
  * Like `chooseModels`, for traces. A replay compares a broken variant's traces with the intact
- * specification, so it reads such a configuration itself (runner/replay/configs-node.ts). It also
+ * specification, so it reads such a configuration itself (runner/replay/configs.ts). It also
  * does so for `--config` after a binding or its module, because that option may name a broken
  * variant too. Any other model is taken as it is, as in `conform`.
  * @param isGenerated whether the traces come from this run. The variables of given traces select

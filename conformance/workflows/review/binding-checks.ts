@@ -2,7 +2,7 @@
 import { callText, constantReader, createTla, isDeclared } from '../../runner/index.ts';
 import { isStateful } from '../../runner/index-node.ts';
 import { uniqueBy } from '../../support/index.ts';
-import type { Bound } from './bounds-node.ts';
+import type { Bound } from './bounds.ts';
 import { type Call, callOf } from './labels.ts';
 
 /** The checks that only the old binding has. They depend on a model's constants. */

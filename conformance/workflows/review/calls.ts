@@ -2,7 +2,7 @@
  * Compares the changed functions of Lockstep's own protocols call by call, while the new version
  * takes its check.
  *
- * These functions are pure, and all code that calls them is unchanged (changed-functions-node.ts).
+ * These functions are pure, and all code that calls them is unchanged (changed-functions.ts).
  * So if each call returns what the old function returns, the old version would have reached the
  * same states and taken the same steps, and need not run.
  *

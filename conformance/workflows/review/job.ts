@@ -13,11 +13,11 @@ import type {
   Stop,
 } from '../../runner/index.ts';
 import type { Change } from './changes.ts';
-import type { LostProperty } from './checks-node.ts';
-import type { Watched } from './inputs-node.ts';
-import type { LinkedModel } from './links-node.ts';
+import type { LostProperty } from './checks.ts';
+import type { Watched } from './inputs.ts';
+import type { LinkedModel } from './links.ts';
 import type { ShownExample } from './shown-example.ts';
-import type { Ready } from './versions-node.ts';
+import type { Ready } from './versions.ts';
 
 export interface ModelJob extends LinkedModel {
   readonly cwd: string;

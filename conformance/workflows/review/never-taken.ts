@@ -4,9 +4,9 @@ import { titleOf } from '../../runner/index.ts';
 import { projectOf } from '../../runner/index-node.ts';
 import type { Untaken } from '../conform/model-report.ts';
 import { originOf, untakenIn } from '../conform/untaken.ts';
-import { allModelsOf } from './checks-node.ts';
+import { allModelsOf } from './checks.ts';
 import type { ModelReview } from './job.ts';
-import type { Plan } from './plan-node.ts';
+import type { Plan } from './plan.ts';
 
 /**
  * A binding counts only if the new version has passed all of its models.

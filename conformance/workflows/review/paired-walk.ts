@@ -1,7 +1,7 @@
 /**
  * The one comparison of two versions. It visits twins, which are old states and new states that
  * must behave alike, and reports each step whose results differ. A search (searched.ts), a sample
- * (sampled-node.ts) or a counterexample (counterexample-node.ts) decides which twins it visits.
+ * (sampled.ts) or a counterexample (counterexample.ts) decides which twins it visits.
  *
  * Equal variables do not show every change, because code may remember more. Suppose that the
  * specification may evict any member of a set, and an edit evicts the newest instead of the oldest.

@@ -1,6 +1,6 @@
 /** The settings of the project under review. */
 import type { Project } from '../../runner/index-node.ts';
-import type { Selection } from './repository-node.ts';
+import type { Selection } from './repository.ts';
 
 export interface ReviewedProject extends Pick<Project, 'rigour'> {
   /**

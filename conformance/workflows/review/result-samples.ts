@@ -2,7 +2,7 @@
  * Decides whether two versions return different results, from several runs of the same calls. A
  * part has changed if the versions never give it the same value, unless it is random in both.
  */
-import { type Part, type Parts, WHOLE } from './result-parts-node.ts';
+import { type Part, type Parts, WHOLE } from './result-parts.ts';
 
 /** What one system has returned, by the position of the call in its path. */
 export interface Sample {

@@ -2,10 +2,10 @@
 import { type Acceptance, type Gap, gap, whyUnproved } from '../../runner/index.ts';
 import { counted, groupBy, uniqueBy } from '../../support/index.ts';
 import { editName } from './edit-names.ts';
-import type { EditedData } from './edited-data-node.ts';
+import type { EditedData } from './edited-data.ts';
 import type { FormerProperty, ModelReview, Obstacle } from './job.ts';
-import type { Review } from './run-node.ts';
-import type { Unreached } from './unreached-node.ts';
+import type { Review } from './run.ts';
+import type { Unreached } from './unreached.ts';
 
 export function isRefuted({ models }: Review): boolean {
   return models.some(({ refuted }) => refuted > 0);

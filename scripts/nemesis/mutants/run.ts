@@ -5,7 +5,7 @@ import {
   readSources,
   type Sources,
   writeCopy,
-} from '../../../conformance/mutation/code/sources-node.ts';
+} from '../../../conformance/mutation/code/sources.ts';
 import type { FaultList, Mutant } from '../../../conformance/mutation/fault-list.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../../conformance/support/pool/pool.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readSources, writeCopy } from '../../../conformance/mutation/code/sources-node.ts';
+import { readSources, writeCopy } from '../../../conformance/mutation/code/sources.ts';
 import type { Edits } from '../../../conformance/mutation/edit.ts';
 import { corrupt } from '../faults/disks.ts';
 import type { Fault, Witness } from '../faults/fault.ts';

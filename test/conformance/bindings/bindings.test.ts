@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { titleOf } from '../../../conformance/runner/compare/binding.ts';
-import { selectWithWide } from '../../../conformance/runner/wide/models-node.ts';
+import { selectWithWide } from '../../../conformance/runner/wide/models.ts';
 
 it('`conform` runs a property-based test of every binding by default', () => {
   const models = selectWithWide({ bindings }, undefined, 'exhaustive');

@@ -3,7 +3,7 @@ import { TlaError } from '../../../conformance/checker/published.ts';
 import type { EngineName, Question } from '../../../conformance/engines/engine.ts';
 import { EngineFailure } from '../../../conformance/engines/engine.ts';
 import type { Opened } from '../../../conformance/engines/launch/open.ts';
-import { modelsNamed } from '../../../conformance/workflows/crosscheck/models-node.ts';
+import { modelsNamed } from '../../../conformance/workflows/crosscheck/models.ts';
 import { folders } from '../../../scripts/models/manifest.ts';
 import { unwrapped } from '../../unwrapped.ts';
 import { fake, violation, type Words } from '../workflows/crosscheck/fakes.ts';

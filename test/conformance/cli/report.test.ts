@@ -9,7 +9,7 @@ import {
   NO_EXHIBITS,
   type Run,
 } from '../../../conformance/runner/report/finding.ts';
-import { page, summary } from '../../../conformance/runner/report/page-node.ts';
+import { page, summary } from '../../../conformance/runner/report/page.ts';
 import { passWith } from '../runner/report/support.ts';
 import { Folder, spec } from './support.ts';
 

@@ -16,7 +16,7 @@ import {
   previewFileOf,
 } from '../../../conformance/explorer/api/bug-page.ts';
 import type { Library } from '../../../conformance/explorer/api/types.ts';
-import { serve } from '../../../conformance/explorer/open/serve-node.ts';
+import { serve } from '../../../conformance/explorer/open/serve.ts';
 import { builtLibrary } from '../../../scripts/bug-pages/library.ts';
 import {
   crop,

@@ -2,7 +2,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Cause } from '../../../conformance/explorer/api/cause.ts';
 import type { SpecSubject, View } from '../../../conformance/explorer/api/types.ts';
-import { withCommitted } from '../../../conformance/explorer/open/committed-node.ts';
+import { withCommitted } from '../../../conformance/explorer/open/committed.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
 import { git } from '../../../conformance/support/git.ts';
 import { Folder } from '../cli/support.ts';

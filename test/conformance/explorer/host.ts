@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { faultLists } from '../../../conformance/bindings/mutants.ts';
 import type { Host, Texts } from '../../../conformance/explorer/api/host.ts';
-import { codeTexts } from '../../../conformance/explorer/code/texts-node.ts';
+import { codeTexts } from '../../../conformance/explorer/code/texts.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 let code: Promise<Texts> | undefined;

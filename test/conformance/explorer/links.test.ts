@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { parseLink, parseSubject } from '../../../conformance/explorer/api/link.ts';
 import type { View } from '../../../conformance/explorer/api/types.ts';
-import { wordsFor } from '../../../conformance/explorer/open/links-node.ts';
+import { wordsFor } from '../../../conformance/explorer/open/links.ts';
 import { createLibrary } from '../../../conformance/explorer/session/library.ts';
 import { Folder } from '../cli/support.ts';
 import { nodeHost } from './host.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { parseStoryLink } from '../../../conformance/explorer/api/story.ts';
-import { storyLink } from '../../../conformance/explorer/open/subjects-node.ts';
+import { storyLink } from '../../../conformance/explorer/open/subjects.ts';
 import { aboutStories } from '../../../conformance/explorer/session/story.ts';
 import { siteLink } from '../../../scripts/site/pages.ts';
 

@@ -5,7 +5,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { pageFolder } from '../../../conformance/explorer/open/serve-node.ts';
+import { pageFolder } from '../../../conformance/explorer/open/serve.ts';
 import { Explorer, faultsOf } from './browser.ts';
 
 const explorer = new Explorer(process.cwd());

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { emptyTally, missingPairs } from '../../../../conformance/clusters/simulation/index.ts';
 import { Overlaps, requiredPairs } from '../../../../conformance/clusters/simulation/pairs.ts';
-import { verdictOf } from '../../../../conformance/clusters/simulation/seeds-node.ts';
+import { verdictOf } from '../../../../conformance/clusters/simulation/seeds.ts';
 
 it('two activities count as a pair only if both are under way at the same moment, before the faults end', () => {
   const overlaps = new Overlaps(() => {});

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { emptyTally } from '../../../../conformance/clusters/simulation/index.ts';
-import { storyOf } from '../../../../conformance/clusters/simulation/seeds-node.ts';
+import { storyOf } from '../../../../conformance/clusters/simulation/seeds.ts';
 
 it('the command that repeats a failed simulation has the failed seed, and every option that decides the run', async () => {
   const options = {

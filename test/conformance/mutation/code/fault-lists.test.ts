@@ -14,8 +14,8 @@ import {
 } from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { raftMutants, raftProperties } from '../../../../conformance/bindings/raft/mutants.ts';
 import { storageMutants } from '../../../../conformance/bindings/storage/mutants.ts';
-import { runMutants } from '../../../../conformance/mutation/code/run-node.ts';
-import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import { runMutants } from '../../../../conformance/mutation/code/run.ts';
+import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources.ts';
 import { StaleMutant } from '../../../../conformance/mutation/edit.ts';
 import { type Mutant, modelsFor } from '../../../../conformance/mutation/fault-list.ts';
 import { MutationSetupError } from '../../../../conformance/mutation/verdict.ts';

@@ -4,16 +4,16 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
 import { generatedDocument, generatedText } from '../../../../conformance/cli/print/mutation.ts';
-import { changedLines } from '../../../../conformance/mutation/changes-node.ts';
+import { changedLines } from '../../../../conformance/mutation/changes.ts';
 import type { GeneratedMutant } from '../../../../conformance/mutation/code/generate.ts';
-import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
-import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { reportOf } from '../../../../conformance/mutation/code/run.ts';
+import { withReasons } from '../../../../conformance/mutation/code/select.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
 import {
   aliveReport,
   generateAll,
   mutatedCodeOf,
-} from '../../../../conformance/mutation/code/survey-node.ts';
+} from '../../../../conformance/mutation/code/survey.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { Folder } from '../../cli/support.ts';
 import { mutantsOf } from './mutants-of.ts';

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
 import { Shadows } from '../../../../conformance/mutation/code/shadows.ts';
-import { loadCompiler, transpile } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler, transpile } from '../../../../conformance/mutation/code/sources.ts';
 import { mutantsOf } from './mutants-of.ts';
 
 const ts = loadCompiler();

@@ -8,7 +8,7 @@ import {
 } from '../../../../conformance/cli/print/mutation-verdict.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
-import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
+import { reportOf } from '../../../../conformance/mutation/code/run.ts';
 import { anySubject, type Properties } from '../../../../conformance/mutation/fault-list.ts';
 import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';

@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { known } from '../../../../conformance/bindings/known.ts';
 import { faultLists } from '../../../../conformance/bindings/mutants.ts';
-import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
-import { generateAll, mutatedCodeOf } from '../../../../conformance/mutation/code/survey-node.ts';
+import { withReasons } from '../../../../conformance/mutation/code/select.ts';
+import { generateAll, mutatedCodeOf } from '../../../../conformance/mutation/code/survey.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const own = faultLists.filter(({ beside }) => beside === undefined);

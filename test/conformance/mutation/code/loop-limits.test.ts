@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { withLoopLimits } from '../../../../conformance/mutation/code/loop-limits.ts';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
 
 function run(code: string): unknown {
   return new Function(withLoopLimits(loadCompiler(), `let n = 0\n${code}\nreturn n`))();

@@ -16,7 +16,7 @@ import { withoutProperties, withProgram } from '../../../../conformance/checker/
 import type { Model } from '../../../../conformance/checker/published.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { boundsOf } from '../../../../conformance/mutation/code/judge.ts';
-import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources.ts';
 import { CodeHash } from '../../../../conformance/runner/compare/code-hash.ts';
 import { toPlain } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model as CodeModel } from '../../../../src/core/index.ts';

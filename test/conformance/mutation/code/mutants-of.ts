@@ -1,5 +1,5 @@
 import { type GeneratedMutant, generate } from '../../../../conformance/mutation/code/generate.ts';
-import type { Compiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import type { Compiler } from '../../../../conformance/mutation/code/sources.ts';
 
 /** Generates the mutants of a file that imports nothing. */
 export function mutantsOf(

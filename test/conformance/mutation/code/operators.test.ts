@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
 import { mutate } from '../../../../conformance/mutation/edit.ts';
 import { mutantsOf } from './mutants-of.ts';
 

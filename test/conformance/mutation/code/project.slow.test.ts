@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
 import { Emitter } from '../../../../conformance/runner/loader/emit.ts';
 import { packageRoot } from '../../../../conformance/runner/project/folder.ts';
 import { Folder } from '../../cli/support.ts';

@@ -10,7 +10,7 @@ import {
   readSources,
   type Sources,
   writeCopy,
-} from '../../../../conformance/mutation/code/sources-node.ts';
+} from '../../../../conformance/mutation/code/sources.ts';
 import type { Mutant } from '../../../../conformance/mutation/fault-list.ts';
 import { findSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { loadPullRaft, root } from '../../runner/replay/missing-term.ts';

@@ -5,11 +5,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
-import {
-  type MutationOptions,
-  runMutants,
-} from '../../../../conformance/mutation/code/run-node.ts';
-import { readSources } from '../../../../conformance/mutation/code/sources-node.ts';
+import { type MutationOptions, runMutants } from '../../../../conformance/mutation/code/run.ts';
+import { readSources } from '../../../../conformance/mutation/code/sources.ts';
 import type { Mutant } from '../../../../conformance/mutation/fault-list.ts';
 import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import { Folder } from '../../cli/support.ts';

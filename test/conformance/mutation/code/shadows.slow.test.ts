@@ -11,8 +11,8 @@ import {
   loadCompiler,
   type Sources,
   writeCopy,
-} from '../../../../conformance/mutation/code/sources-node.ts';
-import { generateAll, mutatedCodeOf } from '../../../../conformance/mutation/code/survey-node.ts';
+} from '../../../../conformance/mutation/code/sources.ts';
+import { generateAll, mutatedCodeOf } from '../../../../conformance/mutation/code/survey.ts';
 import type * as multiPaxos from '../../../../src/multi-paxos/index.ts';
 import { mutantsOf } from './mutants-of.ts';
 

@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import type { Node, SourceFile } from 'typescript';
 import { expect, it } from 'vitest';
 import { faultLists } from '../../../../conformance/bindings/mutants.ts';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
 import { type Edits, filesOf, mutate } from '../../../../conformance/mutation/edit.ts';
 import { planted } from '../../../../scripts/nemesis/planted/run.ts';
 

@@ -6,7 +6,7 @@ import {
   readSources,
   type Sources,
   writeCopy,
-} from '../../../../conformance/mutation/code/sources-node.ts';
+} from '../../../../conformance/mutation/code/sources.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
 import type { FaultList } from '../../../../conformance/mutation/fault-list.ts';
 import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import { readSources, writeCopy } from '../../../../conformance/mutation/code/sources.ts';
 import { packageOf } from '../../../../conformance/support/package.ts';
 import { PROGRAMS, WHOLE_PROGRAMS } from './programs.ts';
 import { below, type Files, observe, project, runNode } from './support.ts';

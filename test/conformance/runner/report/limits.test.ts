@@ -5,8 +5,8 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { githubSummary } from '../../../../conformance/runner/report/github.ts';
-import { summary } from '../../../../conformance/runner/report/page-node.ts';
-import { sarif } from '../../../../conformance/runner/report/sarif-node.ts';
+import { summary } from '../../../../conformance/runner/report/page.ts';
+import { sarif } from '../../../../conformance/runner/report/sarif.ts';
 import { expectAcceptedByGitHub } from './sarif-limits.ts';
 import { failed, passed, run } from './support.ts';
 

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { RULES } from '../../../../conformance/runner/report/finding.ts';
-import { sarif } from '../../../../conformance/runner/report/sarif-node.ts';
+import { sarif } from '../../../../conformance/runner/report/sarif.ts';
 import { expectAcceptedByGitHub } from './sarif-limits.ts';
 import { failed, open, passed, run } from './support.ts';
 

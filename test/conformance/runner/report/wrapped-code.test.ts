@@ -1,7 +1,7 @@
 /** Reports quote source code, which a formatter may have wrapped. */
 import { expect, it } from 'vitest';
 import { functionPlace } from '../../../../conformance/explorer/api/host.ts';
-import { guardAt } from '../../../../conformance/runner/replay/code-guard-node.ts';
+import { guardAt } from '../../../../conformance/runner/replay/code-guard.ts';
 
 const SOURCE = `export function Vote({
   term,

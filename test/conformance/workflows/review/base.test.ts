@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, test } from 'vitest';
-import { Repository } from '../../../../conformance/workflows/review/repository-node.ts';
+import { Repository } from '../../../../conformance/workflows/review/repository.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();

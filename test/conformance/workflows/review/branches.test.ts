@@ -6,7 +6,7 @@ import {
   branchesIn,
   changedBranches,
   withProbes,
-} from '../../../../conformance/workflows/review/branches-node.ts';
+} from '../../../../conformance/workflows/review/branches.ts';
 
 const ts = loadCompiler();
 

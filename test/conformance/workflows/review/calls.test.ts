@@ -1,10 +1,10 @@
 /** The comparison of calls, which lets a review of our own protocols skip the old version. */
 
 import { describe, expect, test, vi } from 'vitest';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
-import { changedFunctions } from '../../../../conformance/workflows/review/changed-functions-node.ts';
-import { Declarations } from '../../../../conformance/workflows/review/declarations-node.ts';
-import type { Version } from '../../../../conformance/workflows/review/versions-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
+import { changedFunctions } from '../../../../conformance/workflows/review/changed-functions.ts';
+import { Declarations } from '../../../../conformance/workflows/review/declarations.ts';
+import type { Version } from '../../../../conformance/workflows/review/versions.ts';
 import { produce } from '../../../../src/core/immer.ts';
 
 /** A difference lasts for the life of the module, so each test loads it again. */

@@ -4,7 +4,7 @@ import {
   type Checks,
   changedChecks,
   checksOf,
-} from '../../../../conformance/workflows/review/checks-node.ts';
+} from '../../../../conformance/workflows/review/checks.ts';
 import { Dial, type Edit, reviewArgs } from './support.ts';
 
 function checksIn({ path }: Dial, options: object = {}): Checks {

@@ -5,8 +5,8 @@ import {
   type Branch,
   branchesIn,
   changedBranches,
-} from '../../../../conformance/workflows/review/branches-node.ts';
-import { Constants } from '../../../../conformance/workflows/review/constants-node.ts';
+} from '../../../../conformance/workflows/review/branches.ts';
+import { Constants } from '../../../../conformance/workflows/review/constants.ts';
 import type { Files } from './support.ts';
 
 const ts = loadCompiler();

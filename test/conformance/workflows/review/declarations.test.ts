@@ -1,10 +1,10 @@
 /** Finds the declarations that a binding depends on, across modules. */
 import { expect, test } from 'vitest';
-import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
+import { loadCompiler } from '../../../../conformance/mutation/code/sources.ts';
 import {
   changedArms,
   Declarations,
-} from '../../../../conformance/workflows/review/declarations-node.ts';
+} from '../../../../conformance/workflows/review/declarations.ts';
 
 const compiler = loadCompiler();
 

@@ -1,6 +1,6 @@
 /** Finds the definitions that determine a specification's steps. */
 import { afterAll, expect, test } from 'vitest';
-import { definitionsOf } from '../../../../conformance/workflows/review/places-node.ts';
+import { definitionsOf } from '../../../../conformance/workflows/review/places.ts';
 import { Folder } from '../../cli/support.ts';
 
 const folder = new Folder();

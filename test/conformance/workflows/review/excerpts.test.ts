@@ -1,7 +1,7 @@
 /** The source lines that a review shows. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { functionsIn } from '../../../../conformance/workflows/review/declarations-node.ts';
+import { functionsIn } from '../../../../conformance/workflows/review/declarations.ts';
 import { diffOf } from '../../../../conformance/workflows/review/excerpts.ts';
 
 test('a diff marks only the lines that differ', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { partsOf } from '../../../../conformance/workflows/review/result-parts-node.ts';
+import { partsOf } from '../../../../conformance/workflows/review/result-parts.ts';
 import {
   changedParts,
   type Sample,

@@ -7,14 +7,14 @@ import { bindingsIn } from '../../../../conformance/runner/project/project.ts';
 import {
   BUILT_IN_ENTRY,
   reviewedProject,
-} from '../../../../conformance/workflows/review/project-node.ts';
-import { Repository } from '../../../../conformance/workflows/review/repository-node.ts';
-import { Snapshot } from '../../../../conformance/workflows/review/snapshot-node.ts';
+} from '../../../../conformance/workflows/review/find-project.ts';
+import { Repository } from '../../../../conformance/workflows/review/repository.ts';
+import { Snapshot } from '../../../../conformance/workflows/review/snapshot.ts';
 import {
   compileOnce,
   loadable,
   readVersion,
-} from '../../../../conformance/workflows/review/versions-node.ts';
+} from '../../../../conformance/workflows/review/versions.ts';
 import { Folder } from '../../cli/support.ts';
 
 test("review can load the bindings of Lockstep's own repository, with all their imports", async () => {
