@@ -2,7 +2,7 @@
 
 export { type Budget, checkBinding, type Observers } from './check/model-check.ts';
 export { limitOf, OUT_OF_MEMORY } from './check/stops.ts';
-export { ACCEPT, type FieldRule, FUNCTION, fieldMisfits, oneOf } from './compare/options.ts';
+export { ACCEPT, type FieldRule, FUNCTION, fieldProblems, oneOf } from './compare/options.ts';
 export { builtGaps } from './loader/built-code.ts';
 export { type Compiler, loadCompiler } from './loader/compiler.ts';
 export { Emitter } from './loader/emit.ts';

@@ -16,6 +16,7 @@ export {
   type OpenBinding,
   titleOf,
 } from './compare/binding.ts';
+export { BindingError, suggestion } from './compare/binding-problem.ts';
 export { calledDefinitions } from './compare/called.ts';
 export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
 export { CodeHash, mix } from './compare/code-hash.ts';
@@ -29,7 +30,6 @@ export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
 export { isNilName } from './compare/matcher.ts';
 export { ifAny, type MergeRules, merge, ofWorst, RESULT_RULES, union } from './compare/merge.ts';
-export { BindingError, suggestion } from './compare/misfit.ts';
 export type { Mismatch } from './compare/mismatch.ts';
 export type { PairCheck } from './compare/pair.ts';
 export { CodeSuccessor, Pair, type PairPath } from './compare/paired-states.ts';

@@ -15,7 +15,7 @@ import {
   type Command,
   type FieldRule,
   FUNCTION,
-  fieldMisfits,
+  fieldProblems,
   oneOf,
   TIMEOUT,
 } from '../../runner/index-node.ts';
@@ -141,12 +141,12 @@ export function raftBinding<N, M = unknown>(
       `accept lists names for each kind of gap. For rules, write "accept": ${JSON.stringify({ broken: accept })}`,
     );
   const isChild = 'command' in options;
-  const misfits = fieldMisfits(
+  const problems = fieldProblems(
     options,
     isChild ? OF_COMMAND : OF_ADAPTER,
     isChild ? ['command'] : ['create', 'deliver', 'submit', 'read'],
   );
-  if (misfits.length > 0) throw new BindingError(String(protocol), misfits);
+  if (problems.length > 0) throw new BindingError(String(protocol), problems);
   const canRestart = isChild || options.restart !== undefined;
   if (options.restarts === true && !canRestart)
     throw usageError('restarts needs the function `restart` in the binding');

@@ -5,10 +5,10 @@
  */
 import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
+import { type BindingProblem, misread, quoted, rawProperty } from './binding-problem.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import type { SpecState } from './collector.ts';
 import type { Duplicates } from './duplicates.ts';
-import { type Misfit, misread, quoted, rawProperty } from './misfit.ts';
 import { Recent } from './recent.ts';
 import type { Abstraction } from './refinement.ts';
 
@@ -148,7 +148,7 @@ export class Abstractions<S> {
    * Reports the variables whose functions fail in this state.
    * @param isUnknownToSpec true if the specification has no such state
    */
-  unreadable(state: S, isUnknownToSpec: boolean): readonly Misfit[] {
+  unreadable(state: S, isUnknownToSpec: boolean): readonly BindingProblem[] {
     const names = this.program.model.module.variables.map((v) => v.name);
     return this.groups.flatMap(({ read, variables }) =>
       read.flatMap((f, i) => {
@@ -255,7 +255,7 @@ function readError<S>(
   read: (s: S) => unknown,
   state: S,
   isUnknownToSpec: boolean,
-): Omit<Misfit, 'at'> | undefined {
+): Omit<BindingProblem, 'at'> | undefined {
   let value: unknown;
   try {
     value = read(state);

@@ -3,7 +3,7 @@ import { type Condition, compileCondition, type Model, TlaError } from '../../ch
 import { oneLine } from '../../support/index.ts';
 import { ALWAYS, type Departure } from '../notes/gaps.ts';
 import type { Action, Actions, Arguments, Step } from './actions.ts';
-import { BindingError } from './misfit.ts';
+import { BindingError } from './binding-problem.ts';
 import { fieldName } from './witnesses.ts';
 
 /** One entry of `accept`. */

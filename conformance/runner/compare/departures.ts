@@ -19,8 +19,8 @@ import {
 } from '../notes/gaps.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import { Actions, type Step } from './actions.ts';
+import { didYouMean } from './binding-problem.ts';
 import { AcceptedAction, usableIn } from './conditions.ts';
-import { didYouMean } from './misfit.ts';
 import type { SpecSteps } from './spec-steps.ts';
 
 const TEXTS: Readonly<Record<Departure, (name: string) => string>> = {

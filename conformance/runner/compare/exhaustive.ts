@@ -61,7 +61,7 @@ export function* lockstepWaiting<S, A extends Tagged>(
   const search = new Exhaustive(sides, options, onPair);
   const result = yield* search.run();
   if (options.onWarning !== undefined)
-    for (const { text } of sides.doubts()) options.onWarning(text);
+    for (const { text } of sides.warnings()) options.onWarning(text);
   return result;
 }
 

@@ -18,16 +18,16 @@ import {
 import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
 import { type BoundModel, isDeclared, type OpenBinding } from './binding.ts';
-import { calledDefinitions } from './called.ts';
-import { entryOf, typedAs } from './cast.ts';
 import {
   BindingError,
+  type BindingProblem,
   didYouMean,
-  type Misfit,
   misread,
   rawProperty,
   suggestion,
-} from './misfit.ts';
+} from './binding-problem.ts';
+import { calledDefinitions } from './called.ts';
+import { entryOf, typedAs } from './cast.ts';
 import type { HelperCall, Refinement, SpecStep } from './refinement.ts';
 
 type Kind = 'string' | 'function' | 'array' | 'object';
@@ -58,8 +58,8 @@ export function requireParts(binding: object): void {
 
 function wrongParts(
   found: Readonly<Record<string, unknown>>,
-  sizes: readonly Misfit[],
-): readonly Misfit[] {
+  sizes: readonly BindingProblem[],
+): readonly BindingProblem[] {
   const missing = partsMissing('the binding', found, REQUIRED, []);
   const known = [...Object.keys(REQUIRED), ...OPTIONAL];
   return missing.length > 0 ? missing : [...sizes, ...unknownParts('a binding', found, known, [])];
@@ -68,7 +68,7 @@ function wrongParts(
 const SIZES: readonly BoundModel['size'][] = ['small', 'default', 'large', 'walks'];
 
 /** A model with a misspelled size would never be selected. */
-function unknownSizes(models: unknown): readonly Misfit[] {
+function unknownSizes(models: unknown): readonly BindingProblem[] {
   return (Array.isArray(models) ? models : []).flatMap((model: Partial<BoundModel> | undefined) => {
     if (model?.size === undefined || SIZES.includes(model.size)) return [];
     return [
@@ -86,7 +86,7 @@ function unknownParts(
   found: object,
   known: readonly string[],
   at: readonly string[],
-): readonly Misfit[] {
+): readonly BindingProblem[] {
   return Object.keys(found)
     .filter((name) => !known.includes(name))
     .map((name) => ({
@@ -117,7 +117,10 @@ const RESULTS: Readonly<Record<'code' | 'refinement', Needed>> = {
 };
 
 /** Validates the result of one of the binding's functions. */
-export function resultMisfits(part: 'code' | 'refinement', given: unknown): readonly Misfit[] {
+export function resultProblems(
+  part: 'code' | 'refinement',
+  given: unknown,
+): readonly BindingProblem[] {
   const needed = RESULTS[part];
   if (typeof given === 'object' && given !== null) {
     const missing = partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
@@ -139,11 +142,11 @@ function partsMissing(
   found: Readonly<Record<string, unknown>>,
   needed: Needed,
   at: readonly string[],
-): readonly Misfit[] {
+): readonly BindingProblem[] {
   const others = Object.keys(found).filter(
     (name) => !Object.hasOwn(needed, name) && !OPTIONAL.includes(name),
   );
-  return Object.entries(needed).flatMap(([name, [kind, about]]): readonly Misfit[] => {
+  return Object.entries(needed).flatMap(([name, [kind, about]]): readonly BindingProblem[] => {
     const value = found[name];
     if (isOf(kind, value)) return [];
     if (value !== undefined)
@@ -175,7 +178,7 @@ const MAX_EXAMPLES = 5;
 const BUILDERS: Readonly<Record<number, string>> = { [K_MODEL]: ' (t.model)', [K_STR]: ' (t.str)' };
 
 /** Checks that the binding has exactly one function for each variable of the specification. */
-export function variableMisfits(program: Program, table: object): readonly Misfit[] {
+export function variableProblems(program: Program, table: object): readonly BindingProblem[] {
   const { variables } = program.model.module;
   const bound = Object.keys(table);
   const missing = variables.filter(({ name }) => !bound.includes(name));
@@ -211,8 +214,11 @@ export function variableMisfits(program: Program, table: object): readonly Misfi
  * Checks that each helper names a definition of the specification that can be evaluated in a single
  * state.
  */
-export function helperMisfits({ model: { module } }: Program, table: object): readonly Misfit[] {
-  const say = (name: string, text: string): Misfit => ({
+export function helperProblems(
+  { model: { module } }: Program,
+  table: object,
+): readonly BindingProblem[] {
+  const say = (name: string, text: string): BindingProblem => ({
     at: ['refinement', 'helpers', name],
     text: `helpers.${name}: ${text}`,
   });
@@ -386,10 +392,10 @@ export class Claims<S, A extends Tagged> {
   }
 
   /** Validates the table's entry for an action that is taken in a state. */
-  wrong(action: A, from: S): readonly Misfit[] {
+  wrong(action: A, from: S): readonly BindingProblem[] {
     const { type } = action;
     const at = ['refinement', 'actions', type];
-    const say = (text: string): readonly Misfit[] => [{ at, text }];
+    const say = (text: string): readonly BindingProblem[] => [{ at, text }];
     const entry = entryOf(this.table, action);
     if (entry === undefined) {
       const text = `actions.${type} is missing: it must map the code's action ${type} to steps of the specification`;
@@ -404,8 +410,8 @@ export class Claims<S, A extends Tagged> {
       // Lockstep's own errors name their cause, and what its code has read would only mislead.
       const hint =
         error instanceof TlaError ? '' : misread((a) => entry({ ...action, ...a }, from), action);
-      return say(`actions.${type} fails: ${messageOf(error)}${hint}`).map((misfit) => ({
-        ...misfit,
+      return say(`actions.${type} fails: ${messageOf(error)}${hint}`).map((problem) => ({
+        ...problem,
         cause: error,
       }));
     }
@@ -423,13 +429,13 @@ export class Claims<S, A extends Tagged> {
   }
 
   /** Validates a step that `owed` returned. */
-  wrongDebt(step: SpecStep): readonly Misfit[] {
+  wrongDebt(step: SpecStep): readonly BindingProblem[] {
     const text = this.actions.wrong(step);
     return text === undefined ? [] : [{ at: ['refinement', 'owed'], text: `owed: ${text}` }];
   }
 
   /** Reports an action of the specification whose name does not occur anywhere in the binding. */
-  unbound(name: string): readonly Misfit[] {
+  unbound(name: string): readonly BindingProblem[] {
     if (
       Object.hasOwn(this.table, name) ||
       new RegExp(`['"\`]${name.replace(/[^\w]/g, '\\$&')}['"\`]`).test(this.source)
@@ -443,7 +449,11 @@ export class Claims<S, A extends Tagged> {
    * Finds likely mistakes by trying every action in one initial state. Unless `isPartial` is set,
    * it also reports unbound actions.
    */
-  doubts(state: S | undefined, actions: Iterable<A>, isPartial: boolean): readonly Misfit[] {
+  warnings(
+    state: S | undefined,
+    actions: Iterable<A>,
+    isPartial: boolean,
+  ): readonly BindingProblem[] {
     const claimed =
       state === undefined ? [] : [...actions].flatMap((action) => this.wrong(action, state));
     return [

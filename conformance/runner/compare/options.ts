@@ -3,7 +3,7 @@ import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Accepted } from '../notes/gaps.ts';
 import type { Binding, BoundModel } from './binding.ts';
-import { BindingError, type Misfit, suggestion } from './misfit.ts';
+import { BindingError, type BindingProblem, suggestion } from './binding-problem.ts';
 
 export interface BindingOptions {
   /** The path of the specification. */
@@ -33,17 +33,17 @@ export interface BindingOptions {
 
 /**
  * The parts of a binding that follow from these options.
- * @throws BindingError if there are misfits
+ * @throws BindingError if there are problems
  */
 export function commonParts(
   options: BindingOptions,
-  misfits: readonly Misfit[],
+  problems: readonly BindingProblem[],
 ): Pick<Binding<unknown, Tagged>, 'protocol' | 'spec' | 'models' | 'accept' | 'source'> {
   const { spec, accept } = options;
   const name = String(spec).replace(/^.*[\\/]|\.tla$/g, '');
   const protocol = options.protocol ?? name;
-  if (misfits.length > 0)
-    throw new BindingError(typeof spec === 'string' ? protocol : 'the system', misfits);
+  if (problems.length > 0)
+    throw new BindingError(typeof spec === 'string' ? protocol : 'the system', problems);
 
   const models = (options.models ?? [{ name: 'default', config: `${name}.cfg` }]).map(
     (model): BoundModel => ({ size: model.walks === undefined ? 'default' : 'walks', ...model }),
@@ -111,17 +111,17 @@ export const BINDING_RULES: Readonly<Record<keyof BindingOptions, FieldRule>> = 
   accept: ACCEPT,
 };
 
-export const say = (name: string, text: string): Misfit => ({
+export const say = (name: string, text: string): BindingProblem => ({
   at: [name],
   text: `${name} ${text}`,
 });
 
 /** The fields that are unknown, wrong or missing. */
-export function fieldMisfits(
+export function fieldProblems(
   options: object,
   rules: Readonly<Record<string, FieldRule>>,
   required: readonly string[],
-): readonly Misfit[] {
+): readonly BindingProblem[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
   const wrong = [...given].flatMap(([name, value]) => {
     const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;

@@ -5,8 +5,8 @@
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { attempt, isAnyPromise } from '../../support/index.ts';
+import { BindingError } from './binding-problem.ts';
 import type { CodeHash, DataKey } from './code-hash.ts';
-import { BindingError } from './misfit.ts';
 
 /** A state with the fingerprint that it had when it was found. */
 interface Stored<S> extends DataKey {

@@ -9,6 +9,7 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { ActionLabel } from '../../checker/index.ts';
 import type { Caveat } from '../notes/caveats.ts';
+import type { BindingProblem } from './binding-problem.ts';
 import type { TlaValue } from './cast.ts';
 import type { Choices } from './choices.ts';
 import type { CodeHash } from './code-hash.ts';
@@ -16,7 +17,6 @@ import type { Coroutine } from './coroutine.ts';
 import type { Departures } from './departures.ts';
 import type { Described, InferredSummary, PathStep } from './findings.ts';
 import type { Label } from './labels.ts';
-import type { Misfit } from './misfit.ts';
 import type { Mismatch } from './mismatch.ts';
 import type { IsKnown, PairCheck, Stepping } from './pair.ts';
 import type { CodeSuccessor, Pair } from './paired-states.ts';
@@ -130,7 +130,7 @@ export interface Sides<S, A extends Tagged> extends SpecSteps, Stepping<S, A> {
 
   caveats(): readonly Caveat[];
   /** Likely mistakes in the binding. They are harmless until one side takes the action. */
-  doubts(): readonly Misfit[];
+  warnings(): readonly BindingProblem[];
   /** The types of the actions that have called `notWritten`. */
   readonly unwritten: ReadonlySet<string>;
   readonly departures: Departures;

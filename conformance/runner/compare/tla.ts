@@ -18,9 +18,9 @@ import {
   TlaError,
 } from '../../checker/index.ts';
 import { functionEntries, scalarOf, sequenceItems } from '../../traces/index.ts';
+import { quoted } from './binding-problem.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import { withDuplicate } from './duplicates.ts';
-import { quoted } from './misfit.ts';
 import { Recent } from './recent.ts';
 import { setBuilder } from './set-builder.ts';
 

@@ -56,7 +56,7 @@ export function* walksWaiting<S, A extends Tagged>(
   );
   if (unknown !== undefined && divergence === undefined)
     onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
-  if (onWarning !== undefined) for (const { text } of sides.doubts()) onWarning(text);
+  if (onWarning !== undefined) for (const { text } of sides.warnings()) onWarning(text);
   const verdict = shortfall === undefined ? 'identical' : 'incomplete';
   return tally.result({
     verdict: divergence ? 'divergent' : verdict,

@@ -5,13 +5,13 @@ import type { ActionLabel, Program } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 import { callText } from '../compare/action-text.ts';
 import { type Binding, titleOf } from '../compare/binding.ts';
+import { BindingError, type BindingProblem } from '../compare/binding-problem.ts';
 import { type Coroutine, done } from '../compare/coroutine.ts';
 import { Departures } from '../compare/departures.ts';
 import { Duplicates } from '../compare/duplicates.ts';
 import type { Described, PathStep } from '../compare/findings.ts';
-import { miscalled, resultMisfits } from '../compare/fit.ts';
+import { miscalled, resultProblems } from '../compare/fit.ts';
 import { STUTTER } from '../compare/labels.ts';
-import { BindingError, type Misfit } from '../compare/misfit.ts';
 import { actionOf, type Mismatch } from '../compare/mismatch.ts';
 import type { IsKnown, PairCheck } from '../compare/pair.ts';
 import type { CodeSuccessor } from '../compare/paired-states.ts';
@@ -42,7 +42,7 @@ function mappingOf<S, A extends Tagged>(
   const duplicates = new Duplicates<S>();
   const tla = createTla(model.heap, (extra) => duplicates.isFault(extra));
   const refinement = binding.refinement(tla, constant);
-  const missing = [...resultMisfits('code', code), ...resultMisfits('refinement', refinement)];
+  const missing = [...resultProblems('code', code), ...resultProblems('refinement', refinement)];
   if (missing.length > 0) throw new BindingError(title, missing);
 
   const relation = binding.relation ?? 'identical';
@@ -174,13 +174,13 @@ export class DeclaredSides<S, A extends Tagged> extends MappedSides<S, A> implem
     ];
   }
 
-  doubts(): readonly Misfit[] {
+  warnings(): readonly BindingProblem[] {
     try {
       const [state] = this.code.init();
       const actions = state === undefined ? [] : [...this.code.actions(state)];
       return [
-        ...this.bound.doubts(state, actions, this.relation === 'refines'),
-        ...this.helperDoubts(state, actions),
+        ...this.bound.warnings(state, actions, this.relation === 'refines'),
+        ...this.helperWarnings(state, actions),
       ];
     } catch {
       // The check itself reports exceptions in the code.
@@ -188,7 +188,7 @@ export class DeclaredSides<S, A extends Tagged> extends MappedSides<S, A> implem
     }
   }
 
-  private helperDoubts(state: S | undefined, actions: readonly A[]): readonly Misfit[] {
+  private helperWarnings(state: S | undefined, actions: readonly A[]): readonly BindingProblem[] {
     if (state === undefined) return [];
     return Object.entries(this.refinement.helpers ?? {}).flatMap(([name, asks]) => {
       const wrong = actions

@@ -18,10 +18,11 @@ import { getOrCompute, once } from '../../support/index.ts';
 import { Abstractions, type PartValue } from '../compare/abstraction.ts';
 import { takesAtMost } from '../compare/arity.ts';
 import { isNotWritten } from '../compare/binding.ts';
+import { BindingError, type BindingProblem } from '../compare/binding-problem.ts';
 import { entryOf, type TlaValue } from '../compare/cast.ts';
 import { CodeHash } from '../compare/code-hash.ts';
 import type { Duplicates } from '../compare/duplicates.ts';
-import { Claims, helperMisfits, variableMisfits } from '../compare/fit.ts';
+import { Claims, helperProblems, variableProblems } from '../compare/fit.ts';
 import {
   CACHED_LISTS,
   type Label,
@@ -30,7 +31,6 @@ import {
   type StepLabel,
   stepKey,
 } from '../compare/labels.ts';
-import { BindingError, type Misfit } from '../compare/misfit.ts';
 import type { Mismatch } from '../compare/mismatch.ts';
 import { CodeSuccessor, Pair } from '../compare/paired-states.ts';
 import { Purity } from '../compare/purity.ts';
@@ -83,14 +83,14 @@ export abstract class MappedSides<S, A extends Tagged> extends SpecSteps {
     this.purity = new Purity(title, code, this.hash, 'next');
     this.bound = new Claims(program, refinement.actions, mapping.written);
     this.throwIfAny([
-      ...variableMisfits(program, refinement.variables),
-      ...helperMisfits(program, refinement.helpers ?? {}),
+      ...variableProblems(program, refinement.variables),
+      ...helperProblems(program, refinement.helpers ?? {}),
     ]);
     this.abstractions = new Abstractions(program, refinement.variables, mapping.duplicates);
   }
 
   /** The constructor may call this, before a subclass has its fields. */
-  abstract doubts(): readonly Misfit[];
+  abstract warnings(): readonly BindingProblem[];
 
   /** The types of the code's actions. A stateful system may add more during the search. */
   get actionTypes(): readonly string[] {
@@ -98,11 +98,11 @@ export abstract class MappedSides<S, A extends Tagged> extends SpecSteps {
   }
 
   /**
-   * Throws if there are misfits. The error also lists the binding's other likely mistakes.
+   * Throws if there are problems. The error also lists the binding's other likely mistakes.
    * @throws BindingError
    */
-  protected throwIfAny(misfits: readonly Misfit[]): void {
-    if (misfits.length > 0) throw new BindingError(this.title, [...misfits, ...this.doubts()]);
+  protected throwIfAny(problems: readonly BindingProblem[]): void {
+    if (problems.length > 0) throw new BindingError(this.title, [...problems, ...this.warnings()]);
   }
 
   tryVariables(state: S, isUnknownToSpec: boolean): string {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
 import { framesIn, messageWithLine, readTextFile, userLine } from '../../support/index-node.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
-import { BindingError, type Locate } from '../compare/misfit.ts';
+import { BindingError, type Locate } from '../compare/binding-problem.ts';
 import { packageRoot, typedPath } from './folder.ts';
 
 /**

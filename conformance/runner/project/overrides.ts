@@ -13,7 +13,7 @@ import {
   TlaError,
   usageError,
 } from '../../checker/index.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 
 /** The options that override parts of a configuration. */
 export interface Overrides {

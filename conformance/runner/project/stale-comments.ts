@@ -1,7 +1,7 @@
 /** Finds the comments of a configuration that accept a gap which its model does not have. */
 import { acceptedNames, type Model, nearest, TlaError } from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
-import { didYouMean } from '../compare/misfit.ts';
+import { didYouMean } from '../compare/binding-problem.ts';
 import type { GapKind } from '../notes/gaps.ts';
 import { type StaleAcceptance, unneeded } from '../notes/stale.ts';
 import { checkGaps, vacuityOf } from './check-gaps.ts';

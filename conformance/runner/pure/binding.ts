@@ -5,15 +5,15 @@
  */
 import type { Program } from '../../checker/index.ts';
 import { type AnyBinding, erased } from '../compare/binding.ts';
+import { BindingError, type BindingProblem } from '../compare/binding-problem.ts';
 import { typedAs } from '../compare/cast.ts';
 import type { Fields } from '../compare/json-fields.ts';
-import { BindingError, type Misfit } from '../compare/misfit.ts';
 import {
   BINDING_RULES,
   commonParts,
   type FieldRule,
   FUNCTION,
-  fieldMisfits,
+  fieldProblems,
   HANDLERS,
   oneOf,
   say,
@@ -59,7 +59,7 @@ export function pureBinding<S, E = Fields, C = Fields, R extends Roles = Roles>(
 ): AnyBinding;
 export function pureBinding(...given: readonly [object, object?]): AnyBinding {
   const options = typedAs<AnyOptions>(given[1] ?? given[0]);
-  const parts = commonParts(options, misfitsOf(options));
+  const parts = commonParts(options, problemsOf(options));
   const settingOf = (program: Program, onDefinition?: (name: string) => unknown): Setting =>
     new Setting(parts.protocol, options, program, onDefinition);
   const systemOf = (setting: Setting): System =>
@@ -95,18 +95,18 @@ const STEPS: FieldRule = [
 
 const COMMON = { ...BINDING_RULES, relation: oneOf('identical', 'refines') };
 
-function misfitsOf(options: AnyOptions): readonly Misfit[] {
+function problemsOf(options: AnyOptions): readonly BindingProblem[] {
   if ('roles' in options) {
     const functions = { roles: FUNCTION, messages: FUNCTION, read: FUNCTION };
     const rules = { ...functions, network: oneOf(...NETWORK_KINDS) };
-    return fieldMisfits(options, { ...COMMON, ...rules }, ['spec', 'roles', 'read']);
+    return fieldProblems(options, { ...COMMON, ...rules }, ['spec', 'roles', 'read']);
   }
 
   const functions = { init: FUNCTION, step: FUNCTION, read: FUNCTION };
   const rules = { ...COMMON, ...functions, handlers: HANDLERS, events: EVENTS, steps: STEPS };
   const isReducer = options.step !== undefined;
   return [
-    ...fieldMisfits(options, rules, ['spec', 'init', isReducer ? 'events' : 'handlers']),
+    ...fieldProblems(options, rules, ['spec', 'init', isReducer ? 'events' : 'handlers']),
     ...(isReducer && options.handlers ? [say('step', 'cannot be combined with handlers')] : []),
   ];
 }
@@ -149,10 +149,10 @@ export function role<
   code: NodeCode<NameIn<Names>, S, E, Sent, Received, First, Got, Own>,
 ): Role<Names extends Name ? S : Readonly<Record<NameIn<Names>, S>>, Sent> {
   const isName = (x: unknown): boolean => typeof x === 'string' || typeof x === 'number';
-  const misfits = [
+  const problems = [
     ...([names].flat().every(isName) ? [] : [say('role', 'needs a name or a list of names first')]),
-    ...fieldMisfits(isObject(code) ? code : {}, OF_NODE, ['init', 'step']),
+    ...fieldProblems(isObject(code) ? code : {}, OF_NODE, ['init', 'step']),
   ];
-  if (misfits.length > 0) throw new BindingError(`the role of ${String(names)}`, misfits);
+  if (problems.length > 0) throw new BindingError(`the role of ${String(names)}`, problems);
   return { names, code: typedAs(code) };
 }

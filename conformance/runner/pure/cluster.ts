@@ -89,7 +89,7 @@ export class Cluster implements System {
     this.roles = options.roles(setting.constants);
     this.members = Object.entries(this.roles ?? {}).flatMap(([role, given]) => {
       if (given?.code === undefined)
-        throw setting.misfit('roles', `roles.${role} must be a result of role(names, { ... })`);
+        throw setting.problem('roles', `roles.${role} must be a result of role(names, { ... })`);
       const { names, code } = given;
       return [names].flat().map((id): Member => {
         const owner: Owner = {
@@ -115,8 +115,8 @@ export class Cluster implements System {
 
     const names = this.members.map(({ name }) => name);
     const repeated = names.find((name, i) => names.indexOf(name) < i);
-    if (repeated !== undefined) throw setting.misfit('roles', `two nodes are called ${repeated}`);
-    if (names.length === 0) throw setting.misfit('roles', 'roles returns no node');
+    if (repeated !== undefined) throw setting.problem('roles', `two nodes are called ${repeated}`);
+    if (names.length === 0) throw setting.problem('roles', 'roles returns no node');
   }
 
   init(): readonly ClusterState[] {
@@ -305,7 +305,7 @@ export class Cluster implements System {
     if (fields.includes('state') && hasMessages) return typedAs(result);
 
     const found = isObject(result) ? `{ ${fields.join(', ')} }` : String(result);
-    throw this.setting.misfit(
+    throw this.setting.problem(
       'roles',
       `the \`step\` of ${role} must return { state, messages } or undefined, but it returns ${isAnyPromise(result) ? 'a promise' : found}`,
     );
@@ -314,7 +314,7 @@ export class Cluster implements System {
   private addressed(message: unknown): unknown {
     const to = addressOf(message);
     if (to === undefined && this.network.hasQueues)
-      throw this.setting.misfit(
+      throw this.setting.problem(
         'network',
         `${valueText(message)} needs a field \`to\` with its receiver, because the network has queues`,
       );

@@ -8,8 +8,8 @@
 import { getOrCompute } from '../../support/index.ts';
 import type { Actions } from '../compare/actions.ts';
 import { takesAtMost } from '../compare/arity.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { typedAs } from '../compare/cast.ts';
-import { suggestion } from '../compare/misfit.ts';
 import { argumentsOf, kindOf } from './events.ts';
 import type { Pattern, Patterns } from './patterns.ts';
 import type { Setting } from './setting.ts';
@@ -119,7 +119,7 @@ export class Meanings {
   private checked(steps: unknown, event: unknown): readonly Step[] {
     if (Array.isArray(steps) && steps.every((one) => isObject(one) && typeof one.type === 'string'))
       return steps;
-    throw this.setting.misfit(
+    throw this.setting.problem(
       'steps',
       `steps must give a list such as [{ type: 'Acquire', c }], but gives ${valueText(steps)} for ${valueText(event)}`,
     );
@@ -137,7 +137,7 @@ export class Meanings {
         !(isObject(event) && field in event),
     );
     if (unknown !== undefined)
-      throw this.setting.misfit(
+      throw this.setting.problem(
         'steps',
         `steps gives ${unknown} for ${valueText(event)}, which is no parameter of ${action.name}(${action.parameters.join(', ')})${suggestion(unknown, open)}`,
       );

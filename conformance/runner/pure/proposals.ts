@@ -153,7 +153,7 @@ export class Proposals {
         ),
       }));
     const [best] = candidates.sort(
-      (a, b) => b.count - a.count || a.step().misfits - b.step().misfits,
+      (a, b) => b.count - a.count || a.step().problems - b.step().problems,
     );
     if (best === undefined) {
       // Code that has lost the event's branch must not get an entry that demands just that.

@@ -46,7 +46,7 @@ export interface WrittenStep {
   readonly left: readonly Source[];
   readonly doubts: readonly string[];
   /** The number of parameters and fields that have no partner. */
-  readonly misfits: number;
+  readonly problems: number;
 }
 
 interface Pairing {
@@ -112,7 +112,7 @@ export class ProposedStep {
         ),
         ...open.map((parameter) => `this lets the code choose ${parameter}`),
       ],
-      misfits: open.length + unfit.length + left.length,
+      problems: open.length + unfit.length + left.length,
     };
   }
 

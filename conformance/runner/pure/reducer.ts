@@ -1,9 +1,9 @@
 /** Runs a pure binding with one state: a reducer, or a function for each action. */
 import { uniqueBy } from '../../support/index.ts';
 import { callText } from '../compare/action-text.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { typedAs } from '../compare/cast.ts';
 import { CodeHash } from '../compare/code-hash.ts';
-import { suggestion } from '../compare/misfit.ts';
 import { Recent } from '../compare/recent.ts';
 import type { AnyReducerOptions } from './options.ts';
 import { Repeats } from './repeats.ts';
@@ -84,7 +84,7 @@ export class Reducer implements System {
     const { handlers } = this.options;
     const type = typeOf(event, 'event');
     if (handlers !== undefined && !Object.hasOwn(handlers, type))
-      throw this.setting.misfit(
+      throw this.setting.problem(
         'events',
         `events lists ${valueText(event)}, which has no handler${suggestion(type, Object.keys(handlers))}`,
       );

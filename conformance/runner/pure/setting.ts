@@ -7,8 +7,8 @@ import {
   type Program,
 } from '../../checker/index.ts';
 import { getOrCompute, once, uniqueBy } from '../../support/index.ts';
+import { BindingError } from '../compare/binding-problem.ts';
 import { stepKey } from '../compare/labels.ts';
-import { BindingError } from '../compare/misfit.ts';
 import { fieldName } from '../compare/witnesses.ts';
 import { callerLabels, calls, handlerLabels, isOverEmptySet } from '../stateful/model/names.ts';
 import { Values } from '../stateful/values/values.ts';
@@ -116,7 +116,7 @@ export class Setting {
     );
   }
 
-  misfit(option: string, text: string): BindingError {
+  problem(option: string, text: string): BindingError {
     return new BindingError(this.title, [{ at: [option], text }]);
   }
 }

@@ -18,6 +18,7 @@ import { getOrCompute, once } from '../../support/index.ts';
 import type { PartCombiner, PartValue } from '../compare/abstraction.ts';
 import { Actions } from '../compare/actions.ts';
 import { type AnyBinding, isNotWritten, titleOf } from '../compare/binding.ts';
+import type { BindingProblem } from '../compare/binding-problem.ts';
 import { type TlaValue, tlaValue, typedAs } from '../compare/cast.ts';
 import { Choices } from '../compare/choices.ts';
 import { CodeHash, type CodeKey, mix } from '../compare/code-hash.ts';
@@ -26,7 +27,6 @@ import { type Coroutine, done } from '../compare/coroutine.ts';
 import { Departures, type Examples } from '../compare/departures.ts';
 import type { Described, InferredSummary, PathStep } from '../compare/findings.ts';
 import { type Label, NO_SUCH_STEP, STUTTER } from '../compare/labels.ts';
-import type { Misfit } from '../compare/misfit.ts';
 import type { Mismatch } from '../compare/mismatch.ts';
 import type { PairCheck } from '../compare/pair.ts';
 import { CodeSuccessor, Pair } from '../compare/paired-states.ts';
@@ -176,7 +176,7 @@ export class InferringSides extends SpecSteps implements Inferring {
     return this.callersOf(label);
   }
 
-  doubts(): readonly Misfit[] {
+  warnings(): readonly BindingProblem[] {
     return [];
   }
 
@@ -335,7 +335,7 @@ export class InferringSides extends SpecSteps implements Inferring {
     if (first === undefined || other === undefined) return first;
 
     const name = this.variables.find((_, v) => first.values[v] !== other.values[v]);
-    throw this.setting.misfit(
+    throw this.setting.problem(
       'omit',
       `omit lists ${name}, but the other variables and the steps do not determine it. Return it from \`read\`, or name the steps in \`steps\``,
     );

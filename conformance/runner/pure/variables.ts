@@ -1,7 +1,7 @@
 /** Reads the specification's variables from a state of the code. */
 import { type Model, TlaError } from '../../checker/index.ts';
 import { isAnyPromise } from '../../support/index.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { requireOmitted } from '../compare/omitted.ts';
 import { Shape, Shapes } from '../compare/shape.ts';
 import { OMITTED, type Target } from './explainer.ts';
@@ -23,7 +23,7 @@ export class Variables {
     const names = model.module.variables.map(({ name }) => name);
     const unknown = omit.find((name) => !names.includes(name));
     if (unknown !== undefined)
-      throw setting.misfit('omit', `omit lists ${unknownText(unknown, names)}`);
+      throw setting.problem('omit', `omit lists ${unknownText(unknown, names)}`);
 
     this.omit = omit;
     this.setting = setting;
@@ -48,7 +48,7 @@ export class Variables {
   of(state: unknown): Target {
     const plain = this.system.read(state);
     if (!isObject(plain) || isAnyPromise(plain))
-      throw this.setting.misfit('read', 'read must return an object with the variables');
+      throw this.setting.problem('read', 'read must return an object with the variables');
 
     if (!this.isChecked) this.check(plain);
     return this.variables.map(({ name, shape }) => {
@@ -65,7 +65,7 @@ export class Variables {
     const absent = names.filter((name) => !returned.includes(name));
     const unknown = returned.find((name) => !names.includes(name));
     if (unknown !== undefined)
-      throw this.setting.misfit(
+      throw this.setting.problem(
         'read',
         `read returns ${unknownText(unknown, absent)}${this.system.readsState ? ' The binding has no `read`, so the whole state counts.' : ''}`,
       );

@@ -2,7 +2,7 @@
 import { TlaError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { type ItfRecord, type ItfValue, isAuxiliary, type PlainTrace } from '../../traces/index.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { requireOmitted } from '../compare/omitted.ts';
 import type { Fields } from '../stateful/contract/contract.ts';
 import { isSequence, type Leniency } from './plain-values.ts';

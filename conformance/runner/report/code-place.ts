@@ -1,5 +1,5 @@
 /** Finds the line of the function that a binding's `source` names. */
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { type Definition, definitionsIn } from './definitions.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** Finds the action, its arguments and the variables in the lines of an ordinary log. */
 import { usageError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import type { Fields, Json } from '../stateful/contract/contract.ts';
 import type { Call, Signature } from './actions.ts';
 import { isLoggersOwn } from './loggers.ts';

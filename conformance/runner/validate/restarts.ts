@@ -1,6 +1,6 @@
 /** The actions that follow a crash, and how many steps may be missing before each. */
 import { usageError } from '../../checker/index.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { isFields } from '../stateful/contract/contract.ts';
 import type { Actions } from './actions.ts';
 

@@ -2,11 +2,11 @@
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { type Program, TlaError, usageError } from '../../checker/index.ts';
 import type { OpenBinding } from '../compare/binding.ts';
+import { BindingError } from '../compare/binding-problem.ts';
 import { satisfiesConstraints } from '../compare/collector.ts';
 import { divergenceAfter } from '../compare/divergence.ts';
 import type { LockstepOptions, OnPair } from '../compare/exhaustive.ts';
 import type { Divergence } from '../compare/findings.ts';
-import { BindingError } from '../compare/misfit.ts';
 import { actionOf } from '../compare/mismatch.ts';
 import type { Focus, PairCheck } from '../compare/pair.ts';
 import type { Pair } from '../compare/paired-states.ts';

@@ -4,8 +4,8 @@
  */
 
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
-import { BindingError, type Misfit } from '../compare/misfit.ts';
-import { type FieldRule, FUNCTION, fieldMisfits } from '../compare/options.ts';
+import { BindingError, type BindingProblem } from '../compare/binding-problem.ts';
+import { type FieldRule, FUNCTION, fieldProblems } from '../compare/options.ts';
 import type { WideModel } from '../compare/wide.ts';
 import { isObject } from './action-info.ts';
 import { isName } from './names.ts';
@@ -38,21 +38,21 @@ const OF_MODEL: Readonly<Record<string, FieldRule>> = {
 };
 const OF_FAR: Readonly<Record<string, FieldRule>> = { count: WHOLE, depth: WHOLE, rare: TEXTS };
 
-const misfit = (text: string): Misfit => ({ at: ['wide'], text });
+const problem = (text: string): BindingProblem => ({ at: ['wide'], text });
 
-function within(place: string, misfits: readonly Misfit[]): readonly Misfit[] {
-  return misfits.map(({ text }) => misfit(`${place}${text}`));
+function within(place: string, problems: readonly BindingProblem[]): readonly BindingProblem[] {
+  return problems.map(({ text }) => problem(`${place}${text}`));
 }
 
-function modelMisfits(model: WideModel, names: readonly string[]): readonly Misfit[] {
+function modelProblems(model: WideModel, names: readonly string[]): readonly BindingProblem[] {
   const place = `the property-based test ${model.name}: `;
   return [
-    ...within(place, fieldMisfits(model, OF_MODEL, ['name', 'config'])),
+    ...within(place, fieldProblems(model, OF_MODEL, ['name', 'config'])),
     ...(isObject(model.far)
-      ? within(`${place}far.`, fieldMisfits(model.far, OF_FAR, ['count', 'depth']))
+      ? within(`${place}far.`, fieldProblems(model.far, OF_FAR, ['count', 'depth']))
       : []),
     ...(names.filter((name) => name === model.name).length > 1
-      ? [misfit(`two models are named ${model.name}`)]
+      ? [problem(`two models are named ${model.name}`)]
       : []),
   ];
 }
@@ -62,11 +62,11 @@ export function validWideModels(binding: AnyBinding): readonly WideModel[] {
   const { wide } = binding;
   if (wide === undefined) return [];
   const own = isObject(wide)
-    ? within('wide.', fieldMisfits(wide, OF_WIDE, ['models']))
-    : [misfit('wide must be an object with models')];
+    ? within('wide.', fieldProblems(wide, OF_WIDE, ['models']))
+    : [problem('wide must be an object with models')];
   if (own.length > 0) throw new BindingError(titleOf(binding), own);
   const names = [...binding.models, ...wide.models].map(({ name }) => name);
-  const misfits = wide.models.flatMap((model) => modelMisfits(model, names));
-  if (misfits.length > 0) throw new BindingError(titleOf(binding), misfits);
+  const problems = wide.models.flatMap((model) => modelProblems(model, names));
+  if (problems.length > 0) throw new BindingError(titleOf(binding), problems);
   return wide.models;
 }

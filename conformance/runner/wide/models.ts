@@ -2,7 +2,7 @@
 import { type Model, type Source, usageError, withoutProperties } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { titleOf } from '../compare/binding.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { LONG_WALKS, type WideModel } from '../compare/wide.ts';
 import { loadSharedModel, loadSharedModule } from '../project/modules.ts';
 import { constantOf, withOverrides } from '../project/overrides.ts';

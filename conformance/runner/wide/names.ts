@@ -1,6 +1,6 @@
 /** Gives the model values of a configuration the names that a property-based test has chosen. */
 import { cfgTokens, type Source, typeOfModelValue, usageError } from '../../checker/index.ts';
-import { suggestion } from '../compare/misfit.ts';
+import { suggestion } from '../compare/binding-problem.ts';
 import { isIdentifier } from '../compare/tla.ts';
 
 type Names = Readonly<Record<string, string>>;

@@ -1,13 +1,13 @@
 /** `liveBinding`, which binds objects with state, async code and child processes. */
 import { type AnyBinding, type DerivedBinding, erased } from '../../compare/binding.ts';
+import { type BindingProblem, suggestion } from '../../compare/binding-problem.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { type Misfit, suggestion } from '../../compare/misfit.ts';
 import {
   BINDING_RULES,
   commonParts,
   type FieldRule,
   FUNCTION,
-  fieldMisfits,
+  fieldProblems,
   fieldsOf,
   HANDLERS,
   hasTexts,
@@ -82,7 +82,7 @@ export function liveBinding(...given: readonly [object, object?]): LiveBinding {
 }
 
 function bindingOf(options: LiveOptions & (AnyAdapter | Command)): LiveBinding {
-  const parts = commonParts(options, misfitsOf(options));
+  const parts = commonParts(options, problemsOf(options));
   const { protocol } = parts;
   const live =
     'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
@@ -234,7 +234,7 @@ const CONFLICTS: readonly (readonly [string, string])[] = [
 ];
 
 /** Validates the options, because a binding may be JSON or JavaScript. */
-function misfitsOf(options: object): readonly Misfit[] {
+function problemsOf(options: object): readonly BindingProblem[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
   const isCommand =
     given.has('command') ||
@@ -242,7 +242,7 @@ function misfitsOf(options: object): readonly Misfit[] {
   const required = ['spec', ...(isCommand ? ['command'] : ['create', 'handlers', 'read'])];
   const conflicts = CONFLICTS.filter((pair) => pair.every((name) => given.has(name)));
   return [
-    ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
+    ...fieldProblems(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
     ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
     ...unknownInPairs(given.get('neverOverlap'), Object.keys(fieldsOf(given.get('handlers')))),
     ...(given.has('replay') && given.get('relation') === 'refines'
@@ -251,7 +251,7 @@ function misfitsOf(options: object): readonly Misfit[] {
   ];
 }
 
-function unknownInPairs(pairs: unknown, handlers: readonly string[]): readonly Misfit[] {
+function unknownInPairs(pairs: unknown, handlers: readonly string[]): readonly BindingProblem[] {
   const unknown =
     Array.isArray(pairs) && handlers.length > 0
       ? pairs.flat().filter((name) => !handlers.includes(name))

@@ -3,8 +3,8 @@
  */
 import { asRecord } from '../../../../src/core/assert.ts';
 import type { AnyBinding } from '../../compare/binding.ts';
+import { BindingError } from '../../compare/binding-problem.ts';
 import { typedAs } from '../../compare/cast.ts';
-import { BindingError } from '../../compare/misfit.ts';
 import { isTexts } from '../../compare/options.ts';
 import type { Spec, SpecTypes } from '../../compare/spec-types.ts';
 import type { Action, Fields } from '../contract/contract.ts';
@@ -90,14 +90,14 @@ export function traceBinding(...given: readonly [object, object?]): TraceBinding
 
 function bindingOf(options: TraceOptions<Action, Fields> & Command): TraceBinding {
   const { actionOf, parameters, protocol = 'system', ...adapter } = options;
-  const misfits = NEED_SPEC.filter((name) => name in options).map((name) => ({
+  const problems = NEED_SPEC.filter((name) => name in options).map((name) => ({
     at: [name],
     text: `${name} is only for a binding with a specification; remove it, or use liveBinding`,
   }));
   if (actionOf !== undefined && typeof actionOf !== 'function')
-    misfits.push({ at: ['actionOf'], text: 'actionOf must be a function' });
+    problems.push({ at: ['actionOf'], text: 'actionOf must be a function' });
   if (parameters !== undefined && !Object.values(parameters ?? [0]).every(isTexts))
-    misfits.push({
+    problems.push({
       at: ['parameters'],
       text: "parameters must have a list of names for each action, such as { Send: ['i', 'j'] }",
     });
@@ -105,11 +105,11 @@ function bindingOf(options: TraceOptions<Action, Fields> & Command): TraceBindin
     ? options.omit?.find((path) => /\]\??$/.test(path))
     : undefined;
   if (ofKeys !== undefined)
-    misfits.push({
+    problems.push({
       at: ['omit'],
       text: `omit lists ${ofKeys}, but the keys and items of a collection cannot be left out; list the collection itself`,
     });
-  if (misfits.length > 0) throw new BindingError(protocol, misfits);
+  if (problems.length > 0) throw new BindingError(protocol, problems);
   // Nothing reads `spec`, because there is no model.
   return {
     ...liveBinding({ ...adapter, protocol, spec: protocol, models: [] }),

@@ -14,8 +14,8 @@
  */
 import { type Program, TlaError } from '../../../checker/index.ts';
 import { stopwatch } from '../../../support/index.ts';
+import { suggestion } from '../../compare/binding-problem.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
-import { suggestion } from '../../compare/misfit.ts';
 import {
   type LiveFigures,
   type LockstepResult,

@@ -3,7 +3,7 @@
  * the scheduler that follow from them.
  */
 import { TlaError } from '../../../checker/index.ts';
-import { suggestion } from '../../compare/misfit.ts';
+import { suggestion } from '../../compare/binding-problem.ts';
 import { fromJson } from '../../compare/to-json.ts';
 import type { Action, Fields, Scheduling } from '../contract/contract.ts';
 import type { Returns } from '../contract/returns.ts';

@@ -4,8 +4,8 @@
  * code that waits for Pause would never be called.
  */
 import type { ActionInstance, ActionLabel, Program } from '../../../checker/index.ts';
+import { BindingError, type BindingProblem, suggestion } from '../../compare/binding-problem.ts';
 import { calledDefinitions } from '../../compare/called.ts';
-import { BindingError, type Misfit, suggestion } from '../../compare/misfit.ts';
 
 /** The handlers of a binding. */
 export interface HandlerNames {
@@ -63,7 +63,7 @@ export function handlerLabels(program: Program, handlers: HandlerNames): readonl
   };
   const whyNeeded = (name: string): string =>
     name === model.next?.name ? `a part of ${name} has no name of its own` : 'Next has this action';
-  const misfits: readonly Misfit[] = [
+  const problems: readonly BindingProblem[] = [
     ...unused.map((name) => ({
       at: ['handlers', name],
       text: `handlers.${name} would never be called, because ${whyUnused(name)}`,
@@ -73,7 +73,7 @@ export function handlerLabels(program: Program, handlers: HandlerNames): readonl
       text: `handlers.${name} is missing: ${whyNeeded(name)}`,
     })),
   ];
-  if (misfits.length > 0) throw new BindingError(title, misfits);
+  if (problems.length > 0) throw new BindingError(title, problems);
   return labels;
 }
 

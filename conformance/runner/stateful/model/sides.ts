@@ -3,13 +3,13 @@
 import type { Tagged } from '../../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../../checker/index.ts';
 import { oneLine } from '../../../support/index.ts';
+import type { BindingProblem } from '../../compare/binding-problem.ts';
 import { Choices } from '../../compare/choices.ts';
 import type { Coroutine } from '../../compare/coroutine.ts';
 import { Departures } from '../../compare/departures.ts';
 import { Duplicates } from '../../compare/duplicates.ts';
 import type { Described, PathStep } from '../../compare/findings.ts';
 import { STUTTER } from '../../compare/labels.ts';
-import type { Misfit } from '../../compare/misfit.ts';
 import { actionOf, type Mismatch } from '../../compare/mismatch.ts';
 import type { IsKnown, PairCheck } from '../../compare/pair.ts';
 import type { CodeSuccessor, Pair } from '../../compare/paired-states.ts';
@@ -142,7 +142,7 @@ export class StatefulSides extends MappedSides<number, Edge> implements Sides<nu
   }
 
   /** The system has no table of its own that could be wrong. */
-  doubts(): readonly Misfit[] {
+  warnings(): readonly BindingProblem[] {
     return [];
   }
 }

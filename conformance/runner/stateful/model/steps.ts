@@ -13,9 +13,9 @@ import {
   usageError,
 } from '../../../checker/index.ts';
 import { getOrCompute, groupBy, uniqueBy } from '../../../support/index.ts';
+import { suggestion } from '../../compare/binding-problem.ts';
 import { tlaValue } from '../../compare/cast.ts';
 import { evaluate, satisfiesConstraints } from '../../compare/collector.ts';
-import { suggestion } from '../../compare/misfit.ts';
 import { Recent } from '../../compare/recent.ts';
 import type { SpecStep } from '../../compare/refinement.ts';
 import { fieldName, Witnesses } from '../../compare/witnesses.ts';

@@ -3,7 +3,7 @@
  * a network.
  */
 import { constantValue, type Model, NONE, setOf, TlaError } from '../../../checker/index.ts';
-import { suggestion } from '../../compare/misfit.ts';
+import { suggestion } from '../../compare/binding-problem.ts';
 import { requireOmitted } from '../../compare/omitted.ts';
 import type { Fields, Observation } from '../contract/contract.ts';
 import { type Returns, resultVariable } from '../contract/returns.ts';

@@ -3,7 +3,7 @@
  * them.
  */
 import { TlaError } from '../../../checker/index.ts';
-import { suggestion } from '../../compare/misfit.ts';
+import { suggestion } from '../../compare/binding-problem.ts';
 import type { Scheduler } from './scheduler.ts';
 
 /** The specification's value for each status. The default is the status's own name. */

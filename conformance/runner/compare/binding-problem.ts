@@ -6,7 +6,7 @@ import { nearest, TlaError } from '../../checker/index.ts';
 import { attempt, isPrototypeFor } from '../../support/index.ts';
 
 /** One way in which a binding does not fit its specification. */
-export interface Misfit {
+export interface BindingProblem {
   /** The property path within the binding, such as `['refinement', 'actions', 'Add']`. */
   readonly at: readonly string[];
   /** Describes the error and how to fix it. */
@@ -15,33 +15,37 @@ export interface Misfit {
   readonly cause?: unknown;
 }
 
-/** Returns the source location of a misfit, such as `binding.ts:12`, if it is known. */
-export type Locate = (misfit: Misfit) => string | undefined;
+/** Returns the source location of a problem, such as `binding.ts:12`, if it is known. */
+export type Locate = (problem: BindingProblem) => string | undefined;
 
 /** Thrown when a binding does not fit its specification. */
 export class BindingError extends TlaError {
   readonly binding: string;
-  readonly misfits: readonly Misfit[];
+  readonly problems: readonly BindingProblem[];
 
   /** @param binding the binding's title */
-  constructor(binding: string, misfits: readonly Misfit[], locate: Locate = () => undefined) {
+  constructor(
+    binding: string,
+    problems: readonly BindingProblem[],
+    locate: Locate = () => undefined,
+  ) {
     const distinct = [
-      ...new Map(misfits.toReversed().map((m) => [keyOf(m), m])).values(),
+      ...new Map(problems.toReversed().map((m) => [keyOf(m), m])).values(),
     ].reverse();
     super(
       'config',
       [
         `The binding of ${binding} does not fit its specification:`,
-        ...distinct.map((m) => misfitLine(m, locate)),
+        ...distinct.map((m) => problemLine(m, locate)),
       ].join('\n'),
     );
     this.binding = binding;
-    this.misfits = distinct;
+    this.problems = distinct;
   }
 
-  /** Returns a copy of this error whose message includes the location of each misfit. */
+  /** Returns a copy of this error whose message includes the location of each problem. */
   located(locate: Locate): BindingError {
-    return new BindingError(this.binding, this.misfits, locate);
+    return new BindingError(this.binding, this.problems, locate);
   }
 }
 
@@ -49,13 +53,13 @@ export class BindingError extends TlaError {
  * The key for removing duplicates. Each function is reported only once, even if it fails for
  * several arguments.
  */
-function keyOf({ at, text }: Misfit): string {
+function keyOf({ at, text }: BindingProblem): string {
   return at.length > 2 ? at.join('.') : text;
 }
 
-function misfitLine(misfit: Misfit, locate: Locate): string {
-  const place = locate(misfit);
-  return `  ${place === undefined ? '' : `${place}: `}${misfit.text}`;
+function problemLine(problem: BindingProblem, locate: Locate): string {
+  const place = locate(problem);
+  return `  ${place === undefined ? '' : `${place}: `}${problem.text}`;
 }
 
 /**
