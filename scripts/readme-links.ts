@@ -17,7 +17,7 @@ const LINK = /`(\w+)` \[`([^`]+)`\]\(([^()#\s]+)#L(\d+)\)/g;
 /** Matches the first line of a definition, for each language. */
 const DEFINES = {
   tla: /^(\w+)(?:\(.*\))?\s*==(?!=)/,
-  ts: /^(?:export )?(?:async )?(?:function\*?|const|interface|type|class) (\w+)/,
+  ts: /^(?:export )?(?:async |abstract )?(?:function\*?|const|interface|type|class) (\w+)/,
 };
 
 /** The target line of a link, or an error message. */

@@ -1,4 +1,4 @@
-/** The two sides of a stateful binding. A `StatefulModel` runs the system, and derives the mapping. */
+/** The two sides of a stateful binding. Its model runs the system, and derives the mapping. */
 
 import type { Tagged } from '../../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../../checker/index.ts';
