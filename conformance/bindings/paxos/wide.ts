@@ -13,7 +13,7 @@ import {
   type PaxosSystem,
   type ProposerState,
 } from '../../../src/paxos/index.ts';
-import { type Draw, type Wide, type WideModel } from '../../index.ts';
+import type { Draw, Wide, WideModel } from '../../index.ts';
 import { asSets } from '../common/constants.ts';
 import { varied } from '../common/varied.ts';
 import { asNetwork, setOf, subset, times, upTo, withoutOld } from '../common/wide.ts';
