@@ -10,7 +10,7 @@ import { mergeAudits, mergeCoverage } from '../../checker/index.ts';
 import { groupBy, sumOf, uniqueBy } from '../../support/index.ts';
 import { united, unitedNames } from '../notes/caveats.ts';
 import { typedAs } from './cast.ts';
-import type { LiveFigures, PlainResult, SearchedProperties } from './result.ts';
+import type { PlainResult, SearchedProperties, StatefulFigures } from './result.ts';
 
 type Some<T> = readonly [T, ...T[]];
 
@@ -64,7 +64,7 @@ function sumByName(counts: readonly (readonly [string, number])[]): ReadonlyMap<
   return new Map(groups.map(([name, own]) => [name, sumOf(own, ([, count]) => count)]));
 }
 
-const LIVE: MergeRules<LiveFigures> = {
+const LIVE: MergeRules<StatefulFigures> = {
   compared: unitedNames,
   deviations: (all) => Object.fromEntries(sumByName(all.flatMap((one) => Object.entries(one)))),
   notes: union,

@@ -26,7 +26,7 @@ export interface LongRuns {
 }
 
 /** What only the check of a stateful system measures. */
-export interface LiveFigures {
+export interface StatefulFigures {
   /** The variables that were compared with the code. */
   readonly compared: readonly string[];
   /** They help to read a difference. */
@@ -125,7 +125,7 @@ export interface LockstepResult extends Pick<Stop, 'cause'> {
    * The number of states at each depth, starting with the initial states. Absent for random walks.
    */
   readonly levels?: readonly number[];
-  readonly live?: LiveFigures;
+  readonly live?: StatefulFigures;
   readonly inferred?: Pick<InferredSummary, 'isOneToOne'>;
   /** The specification's actions that the code never took, if `actions` may not show them. */
   readonly untakenSteps?: readonly string[];

@@ -8,7 +8,7 @@ import type { TraceInFile } from '../../engines/index-node.ts';
 import { stopwatch, uniqueBy } from '../../support/index.ts';
 import type { PlainState } from '../../traces/index.ts';
 import { finished } from '../compare/coroutine.ts';
-import type { LiveFigures, PropertySummary } from '../compare/result.ts';
+import type { PropertySummary, StatefulFigures } from '../compare/result.ts';
 import { type Caveat, limits, unread, withoutLimit } from '../notes/caveats.ts';
 import type { Unchecked } from '../notes/notes.ts';
 import type { Selected } from '../project/project.ts';
@@ -55,7 +55,7 @@ export interface PlainReplayed extends Ending {
   readonly name: string;
   /** The type of the action in each step. */
   readonly taken: readonly string[];
-  readonly live: LiveFigures;
+  readonly live: StatefulFigures;
   readonly caveats: readonly Caveat[];
   /** Set if a specification has followed the trace. */
   readonly followed?: Followed;

@@ -17,8 +17,8 @@ import { stopwatch } from '../../../support/index.ts';
 import { suggestion } from '../../compare/binding-problem.ts';
 import { type Coroutine, finished } from '../../compare/coroutine.ts';
 import {
-  type LiveFigures,
   type LockstepResult,
+  type StatefulFigures,
   type Stop,
   stopped,
   withCaveats,
@@ -305,7 +305,7 @@ function withSequences(
   const untried = limits('untried', coverage?.isCut && CUT, hasMissed && MISSED);
   const conflicts = coverage && { conflicts: { tried: coverage.tried, all: coverage.all } };
   const hasRaces = sequences.recorded.description.concurrency !== undefined;
-  const figures: LiveFigures = {
+  const figures: StatefulFigures = {
     ...live,
     seed,
     ...(hasRaces && {

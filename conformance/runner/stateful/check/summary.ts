@@ -2,8 +2,8 @@
 
 import type { Divergence } from '../../compare/findings.ts';
 import {
-  type LiveFigures,
   type LockstepResult,
+  type StatefulFigures,
   stopped,
   withCaveats,
 } from '../../compare/result.ts';
@@ -163,7 +163,7 @@ export function summarized(live: StatefulModel, result: LockstepResult): Lockste
   const isPathLonger =
     live.isRecorded || live.graph.options.apart.length > 0 || live.variants !== undefined;
 
-  const figures: LiveFigures = {
+  const figures: StatefulFigures = {
     compared: variables.summary().compared,
     ...(isPathLonger ? { isPathLonger } : {}),
     ...(live.longRuns && { longRuns: live.longRuns.size }),
