@@ -5,7 +5,15 @@
  */
 import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
-import { type BindingProblem, misread, quoted, rawProperty } from './binding-problem.ts';
+import {
+  type BindingProblem,
+  isMisspelt,
+  lastMissing,
+  misread,
+  missingText,
+  quoted,
+  rawProperty,
+} from './binding-problem.ts';
 import { type TlaValue, tlaValue } from './cast.ts';
 import type { SpecState } from './collector.ts';
 import type { Duplicates } from './duplicates.ts';
@@ -173,13 +181,13 @@ export class Abstractions<S> {
    */
   misspelled(state: S): string {
     const names = this.program.model.module.variables.map((v) => v.name);
-    const found = this.groups.flatMap(({ read, variables }) =>
-      read.map((f, i) => ({ name: names[variables[i] ?? -1], text: misread(f, state) })),
+    const [likely] = this.groups.flatMap(({ read, variables }) =>
+      read.flatMap((f, i) => {
+        const missing = lastMissing(f, state);
+        return missing && isMisspelt(missing) ? { name: names[variables[i] ?? -1], missing } : [];
+      }),
     );
-    const likely = found.find(({ text }) => text.includes('did you mean'));
-    return likely === undefined
-      ? ''
-      : ` (variables.${likely.name}${likely.text.replace(/^; it/, '')})`;
+    return likely === undefined ? '' : ` (variables.${likely.name} ${missingText(likely.missing)})`;
   }
 
   values(parts: readonly Pick<PartValue, 'values'>[]): readonly TlaValue[] {

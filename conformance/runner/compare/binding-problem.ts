@@ -89,17 +89,31 @@ interface Missing {
 
 /**
  * Runs `f` on `x` to detect a read of a missing property, which would otherwise surface as a
- * confusing error elsewhere. Returns a hint such as `; it reads cuont, which does not exist; did
- * you mean count?`, or an empty string.
+ * confusing error elsewhere.
  */
-export function misread<T>(f: (x: T) => unknown, x: T): string {
+export function lastMissing<T>(f: (x: T) => unknown, x: T): Missing | undefined {
   const missing: Missing[] = [];
   // The caller already knows that `f` fails. Only the reads before the failure matter here.
   attempt(() => f(typeof x === 'object' && x !== null ? watched(x, '', missing) : x));
-  const last = missing.at(-1);
-  return last === undefined
-    ? ''
-    : `; it reads ${last.path}, which does not exist${suggestion(last.path.replace(/^.*\./, ''), last.available)}`;
+  return missing.at(-1);
+}
+
+const nameIn = ({ path }: Missing): string => path.replace(/^.*\./, '');
+
+export function isMisspelt(missing: Missing): boolean {
+  return nearest(nameIn(missing), missing.available) !== undefined;
+}
+
+/** Such as `reads cuont, which does not exist; did you mean count?`. */
+export function missingText(missing: Missing): string {
+  const hint = suggestion(nameIn(missing), missing.available);
+  return `reads ${missing.path}, which does not exist${hint}`;
+}
+
+/** A clause to append to an error of `f`, or an empty string. */
+export function misread<T>(f: (x: T) => unknown, x: T): string {
+  const missing = lastMissing(f, x);
+  return missing === undefined ? '' : `; it ${missingText(missing)}`;
 }
 
 /**

@@ -388,6 +388,7 @@ export class StatefulModel {
   /** What the comparison takes on trust, as clauses for the verdict. */
   private weaknesses(): readonly string[] {
     const { description, variables, wildcards } = this;
+    const mayOverlap = (description.concurrency ?? 1) > 1;
     const ignored = this.isRecorded ? (description.searchOptions ?? []) : [];
     return [
       ...wildcards,
@@ -396,8 +397,8 @@ export class StatefulModel {
             `test sequences ignore ${listOf(ignored.map((name) => `\`${name}\``))}, which only \`review\` and \`replay\` use`,
           ]
         : []),
-      ...(description.concurrency ? ['the variables are not compared while calls overlap'] : []),
-      ...(description.concurrency && this.reported.owed
+      ...(mayOverlap ? ['the variables are not compared while calls overlap'] : []),
+      ...(mayOverlap && this.reported.owed
         ? ['a race requires only the steps that all of its calls require']
         : []),
       ...(variables.hasNetwork ? ['a reported step may be explained by another message'] : []),
