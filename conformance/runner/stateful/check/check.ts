@@ -323,6 +323,8 @@ function withRaces(single: LockstepResult, racing: LockstepResult): LockstepResu
   const ofRaces = racing.caveats.filter((one) => isLimit(one) || !(hasWork && one.name === RACES));
   return {
     ...single,
+    // The single calls may have had an exhaustive search, but races are only ever tested.
+    complete: false,
     live: { ...racing.live, ...single.live },
     untakenSteps: single.untakenSteps?.filter((name) => racing.untakenSteps?.includes(name)) ?? [],
     caveats: united([limitsIn(ofRaces, 'unproved'), single.caveats, ofRaces]),
