@@ -21,7 +21,7 @@ export function sidesOf<S, A extends Tagged>(
 ): Sides<S, A> {
   return isDeclared(binding)
     ? new DeclaredSides(program, binding, code)
-    : binding.sides(program, code);
+    : binding.sides(program, code ?? binding.code?.(constantReader(program.model), program));
 }
 
 /**
@@ -33,8 +33,7 @@ export function codeOf<S, A extends Tagged>(
   binding: OpenBinding<S, A>,
   constant: (name: string) => Plain = constantReader(program.model),
 ): CodeModel<S, A> {
-  if (isDeclared(binding)) return binding.code(constant);
-  if (binding.pureCode !== undefined) return binding.pureCode(program, constant);
+  if (binding.code !== undefined) return binding.code(constant, program);
   throw usageError(
     `This command needs a binding of pure functions, but ${binding.protocol} is a stateful binding`,
   );

@@ -96,8 +96,9 @@ export function withDeepModels<S, A extends Tagged, V extends string>(
   return {
     ...binding,
     models: [...binding.models, ...modelsOf(module, models).map((model) => ({ ...model, spec }))],
-    code: (constant): Model<S, A> | DeepCode<S, A> => {
-      const code = binding.code(constant);
+    // The code of a `pureBinding` takes a further argument.
+    code: (constant, ...more): Model<S, A> | DeepCode<S, A> => {
+      const code = binding.code(constant, ...more);
       const start = startOf(constant);
       if (start === undefined) return code;
       const steps = runs[start];

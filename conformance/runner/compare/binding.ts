@@ -77,10 +77,10 @@ export interface Binding<S, A extends Tagged, V extends string = string> extends
 
 /** A binding that declares no mapping, and so makes its own sides. */
 export interface DerivedBinding<S, A extends Tagged> extends Common<S, A> {
-  /** @param code replaces the result of `pureCode` */
-  sides(program: Program, code?: CodeModel<S, A>): Sides<S, A>;
-  /** Builds the code alone, if it is pure. */
-  pureCode?(program: Program, constant: (name: string) => Plain): CodeModel<S, A>;
+  /** Builds the code, if it is pure. A copy of the binding may wrap this function. */
+  code?(constant: (name: string) => Plain, program: Program): CodeModel<S, A>;
+  /** @param code the result of `code`, or a replacement for it */
+  sides(program: Program, code: CodeModel<S, A> | undefined): Sides<S, A>;
 }
 
 /** A binding of any kind, with its types. */
@@ -96,7 +96,7 @@ export function isDeclared<S, A extends Tagged, V extends string>(
 
 /** False for code that keeps its own state, and so cannot be stepped from any state. */
 export function isPure<S, A extends Tagged>(binding: OpenBinding<S, A>): boolean {
-  return isDeclared(binding) || binding.pureCode !== undefined;
+  return binding.code !== undefined;
 }
 
 /** A binding with its type parameters erased, so that different bindings fit in one list. */

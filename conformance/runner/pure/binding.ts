@@ -70,13 +70,13 @@ export function pureBinding(...given: readonly [object, object?]): AnyBinding {
   return erased<unknown, Input, string>({
     ...parts,
     relation,
-    pureCode: (program, constant) => systemOf(settingOf(program, constant)),
-    sides(program, code = systemOf(settingOf(program))) {
+    code: (constant, program) => systemOf(settingOf(program, constant)),
+    sides(program, code) {
       const setting = settingOf(program);
       // A caller may wrap the code, for example to start it in another state.
       const system = code instanceof Cluster || code instanceof Reducer ? code : systemOf(setting);
       const binding = { ...parts, relation, omit: options.omit ?? [] };
-      return new InferringSides(binding, setting, system, code);
+      return new InferringSides(binding, setting, system, code ?? system);
     },
   });
 }

@@ -71,7 +71,8 @@ const shown = [
   See it: lockstep explore spec/Counter.tla --config spec/Counter.cfg --at 0.0.1.1:96acf15304005023 --differs 'spec-only:Add(3)' --open
 
 Warning: if correct code may decline Add, add this to the binding:
-  accept: { declined: ['Add'] },
+  accept: { declined: { Add: 'TRUE' } },
+Replace TRUE with the TLA+ condition for that. It may use k and the names of the specification
 --verbose adds the paths, whole definitions and all changed steps.
 
 Versions     main and the working tree
