@@ -95,7 +95,7 @@ it.each([
   ['a syntax error', { replace: 'return (;' }, 'Expression expected'],
   [
     'an import that does not exist',
-    { replace: 'return Nothing;', imports: { './catalogue.ts': ['Nothing'] } },
+    { replace: 'return Nothing;', imports: { './fault-list.ts': ['Nothing'] } },
     'does not export Nothing',
   ],
   ['code that is gone', { find: 'gone', replace: '' }, 'occurs 0 times'],
