@@ -38,6 +38,11 @@ export async function codeTexts(root: string, faultLists: readonly FaultList[]):
     for (const mutant of mutants)
       texts.set(patchesPath(protocol, mutant.id), JSON.stringify(patchesIfAny(ts, texts, mutant)));
   }
+
+  // The page shows only actions and the edits of mutants, and the files of types are long.
+  const edited = new Set(faultLists.flatMap(({ mutants }) => mutants.flatMap(filesOf)));
+  for (const path of texts.keys())
+    if (path.endsWith('/types.ts') && !edited.has(path)) texts.delete(path);
   return texts;
 }
 
