@@ -1,4 +1,5 @@
 import { read } from '../../core/index.ts';
+import { type Repairs, readRepairs } from './repairs/format.ts';
 
 /** The commands in one server operation, after a header. */
 export type Batch = readonly [header: Initial | Header, ...commands: readonly unknown[]];
@@ -21,13 +22,23 @@ export interface Header {
    * replay as they first ran.
    */
   readonly floor?: number | undefined;
+  /** Whether the migration keeps the state's layout. Logs of 0.6.0 replay as they first ran. */
+  readonly keepsLayout?: boolean;
+  /** The repairs of `initial`. */
+  readonly repairs?: Repairs | undefined;
 }
 
-export function batchOf({ version, initial, floor }: Header, commands: readonly unknown[]): Batch {
-  return [
-    version === 1 ? initial : { version, initial, ...(floor !== undefined && { floor }) },
-    ...commands,
-  ];
+export function batchOf(
+  { version, initial, floor, keepsLayout, repairs = [] }: Header,
+  commands: readonly unknown[],
+): Batch {
+  const more = {
+    ...(floor !== undefined && { floor }),
+    ...(floor !== undefined && keepsLayout === true && { keepsLayout }),
+    ...(repairs.length > 0 && { repairs }),
+  };
+  const isShort = version === 1 && repairs.length === 0;
+  return [isShort ? initial : { version, initial, ...more }, ...commands];
 }
 
 export function headerOf([header]: Batch): Header {
@@ -45,7 +56,9 @@ export function readBatch(x: unknown): Batch | undefined {
   const versions = [read.peek(header, 'version'), read.peek(header, 'floor') ?? 1];
   const isValid =
     isInitial(header) ||
-    (versions.every((n) => read.index(n) !== undefined) && isInitial(read.peek(header, 'initial')));
+    (versions.every((n) => read.index(n) !== undefined) &&
+      isInitial(read.peek(header, 'initial')) &&
+      readRepairs(read.peek(header, 'repairs') ?? []) !== undefined);
   return isValid ? [header, ...commands] : undefined;
 }
 

@@ -15,7 +15,7 @@ import { valueChecksumOf } from './value-checksum.ts';
  * A state with fewer values always gets a full checksum, which is cheap and settles a difference at
  * once.
  */
-export const SMALL = 1000;
+const SMALL = 1000;
 
 /** See `Hashes` in digester.ts for `digest`, `exact` and `lenient`. */
 interface ValueHashes {
@@ -68,7 +68,7 @@ export function* hashesOf<T>(value: T, data: unknown, codec: Codec<T>): Steps<Va
   };
 }
 
-/** @param again the hashes of the state as a snapshot would restore it */
+/** @param again the hashes of the state as `decode` restores it */
 function digestOf(own: ValueHashes, again: ValueHashes, hasContents: boolean): Digest {
   const hash = (kind: 'digest' | 'exact' | 'lenient'): Hash => ({
     digest: own[kind],
@@ -112,9 +112,8 @@ export function* outcomeHashes(
 /**
  * A state that its codec does not restore still gets a checksum, because its servers go on. They
  * then agree if their decoded copies do, since the lost part may be a mere cache.
- * @param isFull whether to hash the state also as a snapshot would restore it
+ * @param isFull whether to hash the state also as `decode` restores it
  * @param lost is told of a part that the codec loses
- * @param isLossy whether a trial has already shown the codec to be wrong
  * @returns `undefined` if only that codec could hash the state
  * @throws if the codec throws
  */
@@ -123,17 +122,16 @@ export function* checksumWith<S>(
   state: S,
   isFull: boolean,
   lost: (error: Error) => void,
-  isLossy: boolean,
 ): Steps<Digest | undefined> {
   const hasContents = codec.contents !== undefined;
   const data = codec.encode(state);
   const own = yield* hashesOf(state, data, codec);
-  if (!isFull && !isLossy && own.size >= SMALL && own.isReadable)
+  if (!isFull && own.size >= SMALL && own.isReadable)
     return { ...digestOf(own, own, hasContents), isQuick: true };
   const copy = codec.decode(own.isJson ? cloneJson(data) : deepCopy(data));
   const { fault } = compared(state, copy, codec.contents, 'state');
   if (fault !== undefined && own.isJson) lost(unsavable(fault));
-  const isSuspect = isLossy || fault !== undefined || !own.isJson;
+  const isSuspect = fault !== undefined || !own.isJson;
   if (isSuspect && !own.isReadable) return undefined;
   yield;
   const again = yield* hashesOf(copy, codec.encode(copy), codec);

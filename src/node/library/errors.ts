@@ -80,14 +80,6 @@ export function unsavable({ path, message }: Fault, cause?: unknown): InvalidVal
   return new InvalidValueError(fault, false, cause === undefined ? {} : { cause });
 }
 
-/** Like `unsavable`. @param fault what a command does on a restored copy of the state */
-export function unfaithful({ path, message }: Fault): InvalidValueError {
-  const cause = `after encode and decode, a command ${message}. So apply depends on a detail that the codec changes, or on more than its arguments`;
-  const advice =
-    'All commands are kept. Correct the codec, so that it restores the order of each Map, Set and object, objects that the state refers to twice, and each Buffer, and adds no default that apply notices (see "Codecs" in docs/library.md)';
-  return new InvalidValueError({ path, message: `the state cannot be saved: ${cause}. ${advice}` });
-}
-
 /** The function passed to `read` threw. `cause` is what it threw. */
 export class QueryError extends ReplicationError {
   constructor(cause: unknown) {

@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import { asGiven, asRecord } from '../../core/assert.ts';
 import type { Codec } from './machine.ts';
-import { hasPrivateData, isObject } from './parts.ts';
+import { formOf, hasPrivateData, isObject } from './parts.ts';
 
 /**
  * The built-in `Codec.contents`. Some common classes store caches, stack traces or other details
@@ -154,12 +154,19 @@ function newReader(x: object): Reader | undefined {
 
 const readers: WeakMap<object, Reader | undefined> = new WeakMap();
 
-function knownContents(x: object): unknown {
+function readerOf(x: object): Reader | undefined {
   const prototype: object | null = Object.getPrototypeOf(x);
   if (prototype === Object.prototype || prototype === Array.prototype || prototype === null)
     return undefined;
   if (!readers.has(prototype)) readers.set(prototype, newReader(x));
-  return readers.get(prototype)?.(asGiven(x));
+  return readers.get(prototype);
+}
+
+const IMMUTABLE: ReadonlySet<unknown> = new Set([readDateTime, readDuration, readDecimal, String]);
+
+/** Whether its library treats an object as a value, which never changes and has no identity. */
+export function isImmutableValue(x: object): boolean {
+  return formOf(x).isPersistent === true || IMMUTABLE.has(readerOf(x));
 }
 
 /**
@@ -169,7 +176,7 @@ function knownContents(x: object): unknown {
 export function withKnownValues(contents: Contents, found?: () => void): NonNullable<Contents> {
   return (x) => {
     const own = contents?.(x) ?? x;
-    const known = isObject(own) ? knownContents(own) : undefined;
+    const known = isObject(own) ? readerOf(own)?.(asGiven(own)) : undefined;
     if (known !== undefined) found?.();
     return known ?? own;
   };

@@ -6,6 +6,7 @@ import { messageOf } from '../server/world/errors.ts';
 import { deepCopy } from './deep-copy.ts';
 import { WriteCheck } from './ignored-writes.ts';
 import type { Box, Codec, Machine } from './machine.ts';
+import { exactCopy } from './repairs/exact-copy.ts';
 import { restored } from './same-state.ts';
 
 const CODECS = ['state', 'command', 'result'] as const;
@@ -59,8 +60,6 @@ export class Lineage<S, C> {
   readonly breaks: readonly number[];
   /** Set once a state has come back changed from its codec, usually with defaults. */
   isChangedByLoading = false;
-  /** The versions whose codec has failed a `CodecTrial`. Their states are not saved any more. */
-  readonly losses: Map<number, Error> = new Map();
   private readonly previews: WeakMap<Box<S>, Box<S>> = new WeakMap();
 
   /** @throws OptionError */
@@ -113,7 +112,7 @@ export class Lineage<S, C> {
    */
   preview(box: Box<S>): S {
     if ((box.version ?? 1) === this.latest) return box.state;
-    const copy = (): Box<S> => this.copied(box) ?? { ...box, state: deepCopy(box.state) };
+    const copy = (): Box<S> => this.copied(box, true) ?? { ...box, state: deepCopy(box.state) };
     const preview = this.previews.get(box) ?? this.migrated(copy(), this.latest);
     this.previews.set(box, preview);
     return preview.state;
@@ -123,13 +122,17 @@ export class Lineage<S, C> {
    * Passes a state through its codec, if it has one. `migrate` may change such a state in place.
    * Returns `undefined` if the codec does not restore the state. The migration must still run,
    * because the new version may be the one that corrects the codec.
+   * @param keepsLayout whether the copy is repaired. It keeps the defaults of `decode` either way.
    */
-  copied(box: Box<S>): Box<S> | undefined {
+  copied(box: Box<S>, keepsLayout: boolean): Box<S> | undefined {
     const codec = this.at(box.version).codec?.state;
+    if (codec === undefined) return box;
+    const data = (): unknown => cloneJson(codec.encode(box.state));
     try {
-      return codec === undefined
-        ? box
-        : { ...box, state: restored(box.state, codec, 'state').copy };
+      const state = keepsLayout
+        ? exactCopy(box.state, codec, data, 'state', true).copy
+        : restored(box.state, codec, 'state');
+      return { ...box, state };
     } catch {
       return undefined;
     }

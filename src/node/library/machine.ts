@@ -25,8 +25,7 @@ import { kindOf } from './schedule.ts';
  * - `decode` may add defaults, if `apply` treats a missing property like its default. For example,
  *   `decode` may fill in `retries: 0` if `apply` reads `job.retries ?? 0`. Checksums then take
  *   several times as long, because each one also decodes the state.
- * - If `apply` changes an object that the state refers to twice, `decode` must make it one object
- *   again.
+ * - `decode` may return two objects for one that the state refers to twice.
  * - A `Buffer` equals a `Uint8Array` with the same bytes. An error's `stack` does not count, nor
  *   the `lastIndex` of a regular expression that is not sticky, nor the freezing of a collection.
  * - The values of Luxon, Moment, Temporal, big.js, decimal.js, bignumber.js and lru-cache are
@@ -35,8 +34,8 @@ import { kindOf } from './schedule.ts';
  *   compared, and count as lost. Use ordinary properties and methods, or give the codec a function
  *   `contents`, such as `(x) => (x instanceof Queue ? x.toArray() : undefined)`.
  *
- * `apply` must not depend on a difference that these rules allow. To test that, the library applies
- * some commands to the copy of a small state as well.
+ * A snapshot repairs the order, the defaults, the shared objects and the buffers of its copy.
+ * `apply` must not depend on any other difference that these rules allow.
  */
 export interface Codec<T> {
   encode(value: T): unknown;

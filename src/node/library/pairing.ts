@@ -33,7 +33,7 @@ function scalarsOf(top: object, contents: Contents): ReadonlyMap<string, string>
 }
 
 /** Returns the index in `theirs` for each of `ours`, or `undefined` if it has no partner. */
-export function pairedByContents(
+function pairedByContents(
   ours: readonly unknown[],
   theirs: readonly unknown[],
   contents: Contents,
@@ -63,4 +63,20 @@ export function pairedByContents(
     else same.push(n);
   }
   return ours.map((x) => waiting.get(labelOf(x))?.pop());
+}
+
+/**
+ * Like `pairedByContents`, but returns `undefined` if both lists are in the same order.
+ * @param byPosition whether two objects at the same position are taken to be a pair
+ */
+export function partnersOf(
+  ours: readonly unknown[],
+  theirs: readonly unknown[],
+  contents: Contents,
+  byPosition: boolean,
+): readonly (number | undefined)[] | undefined {
+  const isInOrder = ours.every((key, n) =>
+    isObject(key) ? byPosition && isObject(theirs[n]) : key === theirs[n],
+  );
+  return isInOrder ? undefined : pairedByContents(ours, theirs, contents);
 }

@@ -17,6 +17,8 @@ export interface Form {
   readonly keys: (x: object) => readonly (string | symbol)[];
   /** Whether it is a user's class. Its name is not hashed, because a bundler may change it. */
   readonly isCustom?: boolean;
+  /** Whether it is a collection that cannot be changed, such as those of Immutable.js. */
+  readonly isPersistent?: boolean;
   /** Why some data of these objects cannot be read, if that is so. */
   readonly hidden?: string;
 }
@@ -61,10 +63,11 @@ const ARRAY: Form = { kind: 'list', items: asGiven, keys: keysOfArray };
 function sealedForm(x: object): Form | undefined {
   // Immutable.js marks its collections, so that its copies recognize each other's.
   const isImmutable = (mark: string): boolean => `@@__IMMUTABLE_${mark}__@@` in x;
+  const persistent = { items: iterated, keys: none, isPersistent: true };
   if (isSortedMap(x) || isImmutable('KEYED') || isImmutable('RECORD'))
-    return { kind: 'map', items: iterated, keys: none };
+    return { ...persistent, kind: 'map' };
   if (isImmutable('ITERABLE'))
-    return { kind: isImmutable('INDEXED') ? 'list' : 'set', items: iterated, keys: none };
+    return { ...persistent, kind: isImmutable('INDEXED') ? 'list' : 'set' };
   if (x.constructor === URL || x.constructor === URLSearchParams)
     return { kind: 'list', items: (url) => [String(url)], keys: none };
   return undefined;

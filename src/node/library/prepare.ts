@@ -2,10 +2,17 @@ import { assert } from '../../core/index.ts';
 import type { Digester } from '../server/checksums/digester.ts';
 import { type EmbeddedApplication, loadAll } from '../server/contract/application.ts';
 import { runAll } from '../server/world/steps.ts';
-import { type Batch, batchOf, decodeInitial, encodeInitial, headerOf, readBatch } from './batch.ts';
+import {
+  type Batch,
+  batchOf,
+  decodeInitial,
+  encodeInitial,
+  type Header,
+  headerOf,
+  readBatch,
+} from './batch.ts';
 import { checksumOf } from './checksum.ts';
 import { checksumWith, outcomeHashes } from './codec-checksum.ts';
-import { CodecTrial } from './codec-trial.ts';
 import { InvalidValueError } from './errors.ts';
 import { WriteCheck } from './ignored-writes.ts';
 import { Lineage } from './lineage.ts';
@@ -19,7 +26,7 @@ import {
   tooLong,
   withWriteCheck,
 } from './machine.ts';
-import { initialText, loaded, loaderOf, saved } from './saving.ts';
+import { initialRepairs, initialText, loaded, loaderOf, saved, withRepairs } from './saving.ts';
 import { Schedule } from './schedule.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
@@ -41,28 +48,34 @@ export interface Prepared<S, C> {
   readonly withInitial: (batch: Batch) => Batch;
 }
 
+/** An initial state, as a batch carries it. */
+type Start = Pick<Header, 'initial' | 'repairs'>;
+
 /** @throws InvalidValueError */
-function initialOf<S, C>({ initial, codec }: Machine<S, C>, version: number): string {
+function startOf<S, C>({ initial, codec }: Machine<S, C>, version: number): Start {
   const json = initialText(initial, codec?.state);
   const fault = tooLong('initial', json.length, MAX_INITIAL);
   if (fault !== undefined) throw new InvalidValueError(fault);
-  return encodeInitial(version, json);
+  const repairs = initialRepairs(initial, codec?.state, json);
+  return { initial: encodeInitial(version, json), repairs };
 }
 
-function begun<S, C>(initial: string | null | undefined, lineage: Lineage<S, C>): Box<S> {
+function begun<S, C>({ initial, repairs }: Start, lineage: Lineage<S, C>): Box<S> {
   const { version, json } = decodeInitial(initial ?? '');
-  const box = loaded(json, lineage.at(version).codec?.state);
+  const codec = lineage.at(version).codec?.state;
+  const box = loaded(json, codec);
   assert(box !== undefined, 'the first command in the log has no initial state');
-  return { ...box, version };
+  return withRepairs({ ...box, version }, repairs, codec);
 }
 
 /** Begins or migrates the state, if a batch's header asks for that. */
 function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): Box<S> {
-  const { version, initial, floor = before.floor } = headerOf(batch);
-  const old = before.isLocal ? begun(initial, lineage) : before;
+  const header = headerOf(batch);
+  const { version, floor = before.floor, keepsLayout = false } = header;
+  const old = before.isLocal ? begun(header, lineage) : before;
   // The next codec may not add the same defaults, so all servers add them now.
   const box = lineage.migrated(
-    (floor ?? 1) > (old.version ?? 1) ? (lineage.copied(old) ?? old) : old,
+    (floor ?? 1) > (old.version ?? 1) ? (lineage.copied(old, keepsLayout) ?? old) : old,
     version,
   );
   if (box === before) return box;
@@ -70,24 +83,11 @@ function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): B
   return { ...box, floor: batch.length === 1 && box.version !== version ? box.version : floor };
 }
 
-/** Executes the commands of one version, with the check that suits its state. */
-function checkedExecute<S, C>(
-  lineage: Lineage<S, C>,
-  version: number,
-  checksAll: boolean,
-): Execute<S> {
-  const machine = lineage.at(version);
-  const codec = machine.codec?.state;
-  const schedule = new Schedule(checksAll);
-  if (codec === undefined)
-    return withWriteCheck(machine, new WriteCheck('apply', machine.apply, schedule));
-  // Without checksums, two runs of a command are allowed to differ.
-  if (lineage.at(lineage.latest).digests === false)
-    return (box, data, time) => execute(machine, box, data, time);
-  const trial = new CodecTrial(machine, codec, schedule, (loss) =>
-    lineage.losses.set(version, loss),
-  );
-  return (box, data, time) => trial.execute(box, data, time);
+/** Executes the commands of one version. Only a state without a codec is frozen. */
+function checkedExecute<S, C>(machine: Machine<S, C>, checksAll: boolean): Execute<S> {
+  return machine.codec?.state === undefined
+    ? withWriteCheck(machine, new WriteCheck('apply', machine.apply, new Schedule(checksAll)))
+    : (box, data, time) => execute(machine, box, data, time);
 }
 
 function executorOf<S, C>(
@@ -101,7 +101,7 @@ function executorOf<S, C>(
     if (headerOf(batch).version < (before.floor ?? 1)) return { value: before, response: [] };
     const box = advanced(before, batch, lineage);
     const { version = 1 } = box;
-    const executeOne = executes.get(version) ?? checkedExecute(lineage, version, checksAll);
+    const executeOne = executes.get(version) ?? checkedExecute(lineage.at(version), checksAll);
     executes.set(version, executeOne);
     const executed = yield* executeBatch(executeOne, box, batch.slice(1), time);
     // A replay has no caller to tell, and a data directory of an earlier release has no checksums.
@@ -130,10 +130,8 @@ function digesterOf<S, C>(
       const codec = lineage.at(version).codec?.state;
       if (codec === undefined) return yield* checksumOf(state, 'frozen');
       try {
-        const loss = lineage.losses.get(version);
-        if (loss !== undefined) lost(loss);
         const needsCopy = isFull || lineage.isChangedByLoading;
-        const found = yield* checksumWith(codec, state, needsCopy, lost, loss !== undefined);
+        const found = yield* checksumWith(codec, state, needsCopy, lost);
         lineage.isChangedByLoading ||= (found?.reloaded ?? found?.lenient?.reloaded) !== undefined;
         return found;
       } catch {
@@ -159,8 +157,10 @@ export function prepare<S, C>(
 ): Prepared<S, C> {
   const lineage = new Lineage(machine);
   const { latest, oldest } = lineage;
-  const initials = lineage.machines.map((one, n) => initialOf(one, latest - n));
-  const init: Box<S> = { ...begun(initials[0], lineage), isLocal: true };
+  const starts = lineage.machines.map((one, n) => startOf(one, latest - n));
+  const startAt = (version: number): Start =>
+    starts[latest - Math.max(version, oldest)] ?? { initial: null };
+  const init: Box<S> = { ...begun(startAt(latest), lineage), isLocal: true };
   const executeInSteps = executorOf(lineage, warn, checksAll);
   const app: App<S> = {
     machine: {
@@ -185,11 +185,10 @@ export function prepare<S, C>(
     loader: () => loaderOf(init, lineage),
   };
   const withInitial = (batch: Batch): Batch => {
-    const { version, initial, floor } = headerOf(batch);
-    return batchOf(
-      { version, floor, initial: initial ?? initials[latest - Math.max(version, oldest)] ?? null },
-      batch.slice(1),
-    );
+    const header = headerOf(batch);
+    if (header.initial !== null) return batch;
+    const filled = { ...header, ...startAt(header.version) };
+    return batchOf(filled, batch.slice(1));
   };
   return { app, lineage, withInitial };
 }

@@ -3,7 +3,7 @@ import { cloneJson, type Fault, step } from '../server/values/json.ts';
 import { InvalidValueError } from './errors.ts';
 import { withKnownValues } from './known-values.ts';
 import type { Codec } from './machine.ts';
-import { pairedByContents } from './pairing.ts';
+import { partnersOf } from './pairing.ts';
 import { type Form, formOf, isObject, isSameClass } from './parts.ts';
 
 /**
@@ -198,17 +198,12 @@ class Comparison {
     isMap: boolean,
   ): readonly unknown[] {
     const keyOf = (item: unknown): unknown => (isMap ? asGiven<unknown[]>(item)[0] : item);
-    const isInOrder = ours.every((item, n) => {
-      const key = keyOf(item);
-      if (!isObject(key)) return key === keyOf(theirs[n]);
-      this.hasPaired = true;
-      return this.pairsByPosition && isObject(keyOf(theirs[n]));
-    });
-    if (isInOrder) return theirs;
+    const keys = ours.map(keyOf);
+    this.hasPaired ||= keys.some(isObject);
+    const partners = partnersOf(keys, theirs.map(keyOf), this.contents, this.pairsByPosition);
+    if (partners === undefined) return theirs;
     this.isChanged = true;
-    return pairedByContents(ours.map(keyOf), theirs.map(keyOf), this.contents).map((n) =>
-      n === undefined ? undefined : theirs[n],
-    );
+    return partners.map((n) => (n === undefined ? undefined : theirs[n]));
   }
 }
 
@@ -221,6 +216,8 @@ interface Compared {
   readonly fault: (Fault & { readonly isHidden: boolean }) | undefined;
   /** See `Comparison.isChanged`. */
   readonly isChanged: boolean;
+  /** The rule of `partnersOf` that has found the copy's parts. */
+  readonly pairsByPosition: boolean;
 }
 
 /** @param root the first part of a fault's path */
@@ -228,10 +225,11 @@ export function compared(state: unknown, copy: unknown, ofCodec: Contents, root:
   const contents = withKnownValues(ofCodec);
   const comparison = new Comparison(contents, true);
   const loss = comparison.run(state, copy);
-  if (loss === undefined) return { fault: undefined, isChanged: comparison.isChanged };
+  if (loss === undefined)
+    return { fault: undefined, isChanged: comparison.isChanged, pairsByPosition: true };
   // Most codecs keep the order of a set, so the slow search for partners comes second.
   if (comparison.hasPaired && new Comparison(contents, false).run(state, copy) === undefined)
-    return { fault: undefined, isChanged: true };
+    return { fault: undefined, isChanged: true, pairsByPosition: false };
   const { keys, hidden } = loss;
   const path = keys.reduce<string>(
     (outer, key) => (typeof key === 'symbol' ? `${outer}[${String(key)}]` : step(outer, key)),
@@ -239,24 +237,18 @@ export function compared(state: unknown, copy: unknown, ofCodec: Contents, root:
   );
   const problem = hidden === undefined ? DIFFERENT : `cannot be compared: it ${hidden}. ${ADVICE}`;
   const fault = { path, message: `${path} ${problem}`, isHidden: hidden !== undefined };
-  return { fault, isChanged: true };
+  return { fault, isChanged: true, pairsByPosition: true };
 }
 
 /**
- * Returns a state as a snapshot would restore it.
- * @param data the output of `encode`. `decode` may change it.
+ * Passes a state through its codec, without repairs.
  * @throws InvalidValueError if the copy lacks a part of the state, or cannot be compared with it
  */
-export function restored<S>(
-  state: S,
-  codec: Codec<S>,
-  root: string,
-  data: unknown = cloneJson(codec.encode(state)),
-): { readonly copy: S; readonly isChanged: boolean } {
-  const copy = codec.decode(data);
-  const { fault, isChanged } = compared(state, copy, codec.contents, root);
+export function restored<S>(state: S, codec: Codec<S>, root: string): S {
+  const copy = codec.decode(cloneJson(codec.encode(state)));
+  const { fault } = compared(state, copy, codec.contents, root);
   if (fault !== undefined) throw new InvalidValueError(fault);
-  return { copy, isChanged };
+  return copy;
 }
 
 /** A state, and the codec of the server that has it. */
@@ -268,7 +260,7 @@ interface Held<S> {
 /** A copy may stand in for a state only if it has lost nothing, because it would hide the loss. */
 function withDefaults<S>({ state, codec }: Held<S>): S {
   try {
-    return codec === undefined ? state : restored(state, codec, 'state').copy;
+    return codec === undefined ? state : restored(state, codec, 'state');
   } catch {
     return state;
   }

@@ -1,7 +1,7 @@
 import { asGiven } from '../../core/assert.ts';
 import { read } from '../../core/index.ts';
 import { parsed } from '../../core/json.ts';
-import type { Loader } from '../server/contract/application.ts';
+import { type Loader, loadAll } from '../server/contract/application.ts';
 import { cloneJson, frozenCopy, jsonCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
@@ -11,11 +11,14 @@ import { InvalidValueError, unsavable } from './errors.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
+import { repaired } from './repairs/apply.ts';
+import { exactCopy } from './repairs/exact-copy.ts';
+import { type Repairs, readRepairs } from './repairs/format.ts';
 import { restored } from './same-state.ts';
 
 /**
- * Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first
- * piece is `{ version, floor? }`.
+ * Saves a state as pieces, and loads it again. From version 2 of a state machine on, or if the
+ * state needs repairs, the first piece is `{ version, floor?, repairs? }`.
  */
 
 /**
@@ -25,15 +28,21 @@ import { restored } from './same-state.ts';
 const TOKENS = 'tokens:';
 
 /**
- * Encodes a state as JSON data, and checks that decoding restores it.
+ * Encodes a state as JSON data.
  * @param root the state's name in error paths
+ * @param check throws unless the data restores the state
  * @throws InvalidValueError
  */
-export function checkedData<S>(state: S, codec: Codec<S>, root: string): unknown {
+function dataOf<S>(
+  state: S,
+  codec: Codec<S>,
+  root: string,
+  check: (data: () => unknown) => void,
+): unknown {
   try {
     const data = jsonCopy(codec.encode(state), `encode(${root})`);
     if (data.fault !== undefined) throw new InvalidValueError(data.fault);
-    restored(state, codec, root, cloneJson(data.copy));
+    check(() => cloneJson(data.copy));
     return data.copy;
   } catch (error) {
     if (error instanceof InvalidValueError) throw error;
@@ -42,14 +51,44 @@ export function checkedData<S>(state: S, codec: Codec<S>, root: string): unknown
   }
 }
 
+/** Encodes a state, and checks that a snapshot would restore it. @throws InvalidValueError */
+export function checkedData<S>(state: S, codec: Codec<S>, root: string): unknown {
+  return dataOf(state, codec, root, (data) => exactCopy(state, codec, data, root));
+}
+
 /** Writes an initial state for the log. @throws InvalidValueError */
 export function initialText<S>(initial: S, codec: Codec<S> | undefined): string {
-  if (codec !== undefined) return JSON.stringify(checkedData(initial, codec, 'initial'));
+  if (codec !== undefined)
+    return JSON.stringify(
+      dataOf(initial, codec, 'initial', () => restored(initial, codec, 'initial')),
+    );
   const data = jsonCopy(initial, 'initial');
   if (data.fault === undefined) return JSON.stringify(data.copy);
   const state = frozenCopy(initial, 'initial');
   if (state.fault !== undefined) throw new InvalidValueError(state.fault);
   return TOKENS + JSON.stringify([...split(state.copy, 'initial')].flat());
+}
+
+/**
+ * The repairs for the result of `initialText`. They keep the defaults of `decode`, on which a
+ * program may rely from its first command on.
+ */
+export function initialRepairs<S>(initial: S, codec: Codec<S> | undefined, text: string): Repairs {
+  try {
+    return codec ? exactCopy(initial, codec, () => parsed(text), 'initial', true).repairs : [];
+  } catch {
+    // All servers start from the same copy before any command, so no write depends on the repairs.
+    return [];
+  }
+}
+
+/** Applies the repairs to a state that was just decoded. */
+export function withRepairs<S>(
+  box: Box<S>,
+  repairs: Repairs | undefined,
+  codec: Codec<S> | undefined,
+): Box<S> {
+  return repairs ? { ...box, state: repaired(box.state, repairs, codec?.contents) } : box;
 }
 
 /** Parses and decodes a state from JSON, or from the result of `initialText`. */
@@ -75,15 +114,17 @@ function savedWith<S, C>(
   codec: Codec<S>,
   lineage: Lineage<S, C>,
   see?: (copy: S) => void,
-): readonly unknown[] {
+): {
+  readonly pieces: Iterator<unknown, undefined> & Iterable<unknown, undefined>;
+  readonly repairs: Repairs;
+} {
   try {
     const pieces = [...split(codec.encode(state), 'encode(state)')];
-    const joiner = new Joiner(false);
-    for (const piece of pieces) joiner.add(piece);
-    const { copy, isChanged } = restored(state, codec, 'state', joiner.finish());
+    const data = (): unknown => loadAll(new Joiner(false), pieces);
+    const { copy, repairs, isChanged } = exactCopy(state, codec, data, 'state');
     lineage.isChangedByLoading ||= isChanged;
     see?.(copy);
-    return pieces;
+    return { pieces: pieces.values(), repairs };
   } catch (error) {
     const thrown = { path: 'state', message: `its codec fails: ${messageOf(error)}` };
     throw unsavable(error instanceof InvalidValueError ? error : thrown, error);
@@ -100,13 +141,18 @@ export function* saved<S, C>(
   lineage: Lineage<S, C>,
   see?: (copy: S) => void,
 ): Generator<unknown, undefined> {
-  const loss = lineage.losses.get(version);
-  if (loss !== undefined) throw loss;
   const codec = lineage.at(version).codec?.state;
-  const pieces =
-    codec === undefined ? split(state, 'state') : savedWith(state, codec, lineage, see).values();
+  const { pieces, repairs } =
+    codec === undefined
+      ? { pieces: split(state, 'state'), repairs: [] }
+      : savedWith(state, codec, lineage, see);
   const first = pieces.next().value;
-  if (version > 1) yield { version, ...(floor !== undefined && { floor }) };
+  const head = {
+    version,
+    ...(floor !== undefined && { floor }),
+    ...(repairs.length > 0 && { repairs }),
+  };
+  if (version > 1 || repairs.length > 0) yield head;
   yield first;
   return yield* pieces;
 }
@@ -157,7 +203,7 @@ function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {
   };
 }
 
-const readHead = withFields({ version: read.index }, { floor: read.index });
+const readHead = withFields({ version: read.index }, { floor: read.index, repairs: readRepairs });
 
 /** @param init the state of a snapshot without pieces */
 export function loaderOf<S, C>(init: Box<S>, lineage: Lineage<S, C>): Loader<Box<S>> {
@@ -172,7 +218,9 @@ export function loaderOf<S, C>(init: Box<S>, lineage: Lineage<S, C>): Loader<Box
     },
     finish: () => {
       const box = loader === undefined ? init : loader.finish();
-      return box && head !== undefined ? { ...box, ...head } : box;
+      if (box === undefined || head === undefined) return box;
+      const { repairs, ...versions } = head;
+      return withRepairs({ ...box, ...versions }, repairs, lineage.at(head.version).codec?.state);
     },
   };
 }

@@ -1,7 +1,7 @@
 import { asRecord } from '../../core/assert.ts';
 
 /**
- * Chooses the commands for the checks that call `apply` a second time. A check can take 30 times as
+ * Chooses the commands for the check of ignored writes, which calls `apply` a second time. A check can take 30 times as
  * long as the call. So the first calls are checked, the first ones of each kind of command, and a
  * few later ones.
  */
@@ -37,18 +37,12 @@ export class Quotas {
     this.used.set(kind, (count ?? 0) + 1);
     return true;
   }
-
-  refund(kind: string, share: number): void {
-    this.used.set(kind, (this.used.get(kind) ?? share) - share);
-  }
 }
 
 export class Schedule {
   private readonly checksAll: boolean;
   private readonly quotas: Quotas = new Quotas();
   private calls = 0;
-  /** The kind of the latest call, if that call has used its quota. */
-  private charged: string | undefined;
 
   constructor(checksAll: boolean) {
     this.checksAll = checksAll;
@@ -58,12 +52,6 @@ export class Schedule {
   isDue(kind: string): boolean {
     if (this.checksAll) return true;
     this.calls += 1;
-    this.charged = this.quotas.take(kind) ? kind : undefined;
-    return this.charged !== undefined || this.calls <= FIRST_CALLS || this.calls % INTERVAL === 0;
-  }
-
-  /** Counts the latest check as only this share of a check. */
-  discount(share: number): void {
-    if (this.charged !== undefined) this.quotas.refund(this.charged, 1 - share);
+    return this.quotas.take(kind) || this.calls <= FIRST_CALLS || this.calls % INTERVAL === 0;
   }
 }

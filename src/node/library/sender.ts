@@ -80,7 +80,12 @@ export class Sender<S, C> {
   ): Withdraw {
     const { lineage, withInitial } = this.prepared;
     const batch = batchOf(
-      { version, initial: null, floor: lineage.breaks.findLast((n) => n <= version) },
+      {
+        version,
+        initial: null,
+        floor: lineage.breaks.findLast((n) => n <= version),
+        keepsLayout: true,
+      },
       commands,
     );
     return this.server.enqueue(this.isBegun ? batch : withInitial(batch), (result) => {

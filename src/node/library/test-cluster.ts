@@ -122,11 +122,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   /** Each server's latest run, even if it has ended. */
   private readonly runs: Map<
     string,
-    {
-      readonly machine: Machine<S, C>;
-      readonly server: Host<S>['server'];
-      readonly losses: ReadonlyMap<number, Error>;
-    }
+    { readonly machine: Machine<S, C>; readonly server: Host<S>['server'] }
   > = new Map();
   private readonly members: readonly string[];
   private readonly machines: Machines<Host<S>['server']>;
@@ -235,10 +231,6 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
       if (failure !== undefined) throw failure;
       return this.findCaughtUp();
     });
-    for (const { name, version } of members) {
-      const loss = this.runs.get(name)?.losses.get(version);
-      if (loss !== undefined) throw loss;
-    }
     this.compare([leader, ...members]);
     const newest = members.reduce(
       (best, member) => (this.versionOf(member) > this.versionOf(best) ? member : best),
@@ -306,7 +298,7 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     handle.on('error', () => {});
     server.turns.onFailure((error) => this.failures.set(name, error));
     this.handles.set(name, handle);
-    this.runs.set(name, { machine: this.deployed, server, losses: prepared.lineage.losses });
+    this.runs.set(name, { machine: this.deployed, server });
     return server;
   }
 

@@ -72,7 +72,6 @@ export class DivergenceError extends Error {
   constructor(difference: string) {
     super(
       `this server computed ${difference}: apply or a codec has changed, or depends on more than its arguments. ` +
-        'If no code has changed, check that decode restores the order of each Map and Set, and objects that the state refers to twice. ' +
         'Its data is kept. Start it with the earlier code, and put the change into a new version. ' +
         'If you have only corrected a codec, start it once with digests: false (see "Checksums" in docs/library.md)',
     );

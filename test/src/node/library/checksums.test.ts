@@ -1,7 +1,8 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { produce } from '../../../../src/core/index.ts';
 import { checksumOf } from '../../../../src/node/library/checksum.ts';
 import { createTestCluster, PROTOCOLS, RejectedError } from '../../../../src/node/library/index.ts';
+import { LayoutComparison } from '../../../../src/node/library/repairs/find.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answerOf, answersOf, NAMES, restart, sum } from './changes.ts';
 
@@ -72,11 +73,13 @@ describe('with a codec that adds defaults', () => {
     codec: { state },
   };
 
-  /** Only member a loads a snapshot, and so only its first item has a size. */
+  /** Only member a loads a snapshot without repairs, like those of 0.6.0, and so only its first item has a size. */
   async function mixed(machine: typeof listing) {
     const cluster = createTestCluster(machine);
     await cluster.member('a').submit(1);
+    const repairs = vi.spyOn(LayoutComparison.prototype, 'round').mockReturnValue(undefined);
     await cluster.member('a').snapshot();
+    repairs.mockRestore();
     await cluster.advance(500);
     restart(cluster, 'a');
     await cluster.member('b').submit(2);

@@ -2,6 +2,7 @@
 import { enableMapSet, freeze, produce } from 'immer';
 import { Map as ImmutableMap, Record as ImmutableRecord, List, OrderedSet } from 'immutable';
 import { describe, expect, it } from 'vitest';
+import { deepCopy } from '../../../../src/node/library/deep-copy.ts';
 import { type Codec, createTestCluster, SortedMap } from '../../../../src/node/library/index.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
 import { agree, sampleOf } from '../../../../src/node/server/checksums/track.ts';
@@ -12,9 +13,17 @@ const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
 /** Saves `state` with a codec that brings back `copy`, and returns the path of the fault. */
 function faultOf(state: unknown, copy: unknown, contents?: Codec<unknown>['contents']) {
+  // Only a new object can be repaired.
+  const decoded = () => {
+    try {
+      return deepCopy(copy);
+    } catch {
+      return copy;
+    }
+  };
   const codec: Codec<unknown> = {
     encode: (x) => (x === 0 ? 0 : 1),
-    decode: (x) => (x === 0 ? 0 : copy),
+    decode: (x) => (x === 0 ? 0 : decoded()),
     contents,
   };
   const { app } = prepare<unknown, never>({

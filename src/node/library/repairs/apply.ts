@@ -1,0 +1,114 @@
+import { asGiven } from '../../../core/assert.ts';
+import { deepCopy } from '../deep-copy.ts';
+import type { Codec } from '../machine.ts';
+import { formOf, isObject } from '../parts.ts';
+import { Editor } from './editor.ts';
+import {
+  CONTENTS,
+  type Fix,
+  keysIn,
+  labelOf,
+  PROTOTYPES,
+  placeAt,
+  type Repairs,
+  type Round,
+  stepTo,
+  viewOf,
+} from './format.ts';
+
+type Contents = Codec<unknown>['contents'];
+
+/** A part of an object, and its key if it is a property or an item of a list. */
+type Part = readonly [value: unknown, key?: PropertyKey];
+
+/** Returns an object's parts by their steps. */
+function partsOf(x: object): ReadonlyMap<string, Part> {
+  const view = viewOf(x);
+  const { kind, items, keys } = formOf(view);
+  const parts = new Map<string, Part>();
+  for (const [n, item] of items(view).entries()) {
+    if (kind === 'list') {
+      if (isObject(item)) parts.set(stepTo.value(n), [item, n]);
+      continue;
+    }
+    const [key, value] = kind === 'map' ? asGiven<unknown[]>(item) : [item];
+    if (isObject(key)) parts.set(stepTo.key(n), [key]);
+    if (isObject(value)) parts.set(stepTo.value(labelOf(key, n)), [value]);
+  }
+  for (const key of keys(view)) parts.set(stepTo.property(key), [Reflect.get(view, key), key]);
+  return parts;
+}
+
+/** Finds the object at each place, before any order changes. It also splits shared objects. */
+function objectsAt(
+  round: Round,
+  state: object,
+  contents: Contents,
+  editor: Editor,
+): readonly (object | undefined)[] {
+  const objects: (object | undefined)[] = [state];
+  // The places with one parent follow each other.
+  let listed: { readonly of: object; readonly parts: ReadonlyMap<string, Part> } | undefined;
+  const partAt = (holder: object, step: string): Part | undefined => {
+    if (step === CONTENTS) return [contents?.(holder)];
+    if (listed?.of !== holder) listed = { of: holder, parts: partsOf(holder) };
+    return listed.parts.get(step);
+  };
+  for (let n = 1; n < round.steps.length; n++) {
+    const { parent, step, fix } = placeAt(round, n);
+    const holder = objects[parent];
+    const [found, key] = (holder && partAt(holder, step)) ?? [];
+    const isSplit = fix?.isSplit === true && holder !== undefined && key !== undefined;
+    const value = isSplit ? deepCopy(found) : found;
+    if (isSplit) editor.edit(holder, (target) => Reflect.set(target, key, value));
+    objects.push(isObject(value) ? value : undefined);
+  }
+  return objects;
+}
+
+const UNSET = { value: undefined, writable: true, enumerable: true, configurable: true } as const;
+
+function changeProperties(x: object, { absent = [], unset = [], keys = [], prototype }: Fix): void {
+  for (const key of absent) Reflect.deleteProperty(x, key);
+  for (const key of unset) Reflect.defineProperty(x, key, UNSET);
+  for (const key of keys) {
+    const property = Object.getOwnPropertyDescriptor(x, key);
+    if (property && Reflect.deleteProperty(x, key)) Reflect.defineProperty(x, key, property);
+  }
+  if (prototype !== undefined) Reflect.setPrototypeOf(x, PROTOTYPES[prototype]);
+}
+
+function positionsOf(labels: readonly string[], x: object): readonly number[] {
+  const positions = new Map(keysIn(x).map((key, n) => [labelOf(key, n), n]));
+  return labels.flatMap((label) => positions.get(label) ?? []);
+}
+
+/**
+ * Applies one round to a copy that was just decoded.
+ * @param isForeign whether an object exists outside of the copy, and must not be changed
+ * @throws ForeignObjectError
+ */
+export function afterRound<S>(
+  copy: S,
+  round: Round,
+  contents: Contents,
+  isForeign: (x: object) => boolean = () => false,
+): S {
+  if (!isObject(copy)) return copy;
+  const editor = new Editor(contents, isForeign);
+  const objects = objectsAt(round, copy, contents, editor);
+  for (const [n, x] of objects.entries()) {
+    const { fix } = placeAt(round, n);
+    if (x === undefined || fix === undefined) continue;
+    const same = objects[fix.sameAs ?? -1];
+    if (same !== undefined) editor.replace(x, same);
+    if (fix.items !== undefined) editor.reorder(x, positionsOf(fix.items, x));
+    if (fix.absent ?? fix.unset ?? fix.keys ?? fix.prototype)
+      editor.edit(x, (target) => changeProperties(target, fix));
+  }
+  return asGiven(editor.finish(copy));
+}
+
+export function repaired<S>(copy: S, repairs: Repairs, contents: Contents): S {
+  return repairs.reduce((state, round) => afterRound(state, round, contents), copy);
+}
