@@ -230,6 +230,8 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
   readonly engine: EngineName;
   /** The version that the engine reports. */
   readonly version: string;
+  /** Set if the user or the limit of memory has stopped a search of the embedded engine. */
+  readonly isAborted?: true;
   /**
    * The parts of the property that are false, outermost first. They are known only if the embedded
    * engine can load the model.

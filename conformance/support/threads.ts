@@ -29,7 +29,7 @@ export const CONFORM_LIMITS: ResourceLimits = { maxYoungGenerationSizeMb: 192 };
 export type PackedError =
   | {
       readonly k: 'tla';
-      readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature'>;
+      readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature' | 'kind'>;
       readonly advice: Advice;
     }
   | {
@@ -41,8 +41,12 @@ export type PackedError =
 
 export function packError(error: unknown): PackedError {
   if (error instanceof TlaError) {
-    const { errorClass, message, loc, feature } = error;
-    return { k: 'tla', error: { errorClass, message, loc, feature }, advice: adviceOf(error) };
+    const { errorClass, message, loc, feature, kind } = error;
+    return {
+      k: 'tla',
+      error: { errorClass, message, loc, feature, kind },
+      advice: adviceOf(error),
+    };
   }
   if (error instanceof Error)
     return { k: 'other', name: error.name, message: error.message, stack: error.stack };
@@ -51,8 +55,11 @@ export function packError(error: unknown): PackedError {
 
 export function unpackError(packed: PackedError): Error {
   if (packed.k === 'tla') {
-    const { errorClass, message, loc, feature } = packed.error;
-    return withAdvice(new TlaError(errorClass, message, loc, feature), () => packed.advice);
+    const { errorClass, message, loc, feature, kind } = packed.error;
+    return withAdvice(
+      Object.assign(new TlaError(errorClass, message, loc, feature), { kind }),
+      () => packed.advice,
+    );
   }
   // `outOfMemory` and `stackOverflow` recognize errors by their class.
   if (packed.name === 'CapacityError') return new CapacityError(packed.message);

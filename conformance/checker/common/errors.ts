@@ -60,6 +60,8 @@ export class TlaError extends Error {
   loc: Loc | undefined;
   /** For `unsupported`, the name of the refused construct. */
   readonly feature: string | undefined;
+  /** The two errors of evaluation that some commands treat differently from the others. */
+  kind: 'assertion' | 'overflow' | undefined;
 
   constructor(errorClass: ErrorClass, message: string, loc?: Loc, feature?: string) {
     // Any message may quote a value.
@@ -83,6 +85,18 @@ export class TlaError extends Error {
       ])
       .join('\n');
   }
+}
+
+export function assertionError(text: string, loc: Loc | undefined): TlaError {
+  const error = new TlaError('evaluation', `Assertion failed: ${text}`, loc);
+  error.kind = 'assertion';
+  return error;
+}
+
+export function overflowError(problem: string, loc?: Loc): TlaError {
+  const error = new TlaError('evaluation', `Overflow: ${problem}`, loc);
+  error.kind = 'overflow';
+  return error;
 }
 
 /** Help with an error. It is not in the error's fields, because `lockstep tlc` prints those. */

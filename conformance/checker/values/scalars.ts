@@ -2,6 +2,7 @@
  * Scalars: integers, booleans, strings, model values.
  */
 
+import { overflowError } from '../common/errors.ts';
 import {
   FALSE,
   type Id,
@@ -73,7 +74,7 @@ export abstract class HeapScalars extends HeapTrees {
   }
 
   private bigInt(n: number): Id {
-    if ((n | 0) !== n) fail(`Overflow: ${n} is not a 32-bit integer`);
+    if ((n | 0) !== n) throw overflowError(`${n} is not a 32-bit integer`);
     return this.made(K_INT, n);
   }
 

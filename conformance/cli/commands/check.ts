@@ -431,7 +431,7 @@ async function ask(
     });
     // A search with random choices writes no checkpoint.
     const saved =
-      (answer.message === 'interrupted' || answer.message === watchdog.message) &&
+      answer.isAborted === true &&
       question.checkpoint !== undefined &&
       hasCheckpoint(question.checkpoint.folder);
     return saved

@@ -54,6 +54,8 @@ export function embeddedEngine(): Engine {
 /** Thrown to abort a search. */
 class Stopped extends Error {}
 
+class OutOfTime extends Stopped {}
+
 async function check(question: Question, version: string): Promise<Answer> {
   let last: Progress | undefined;
   let known: Model | undefined;
@@ -67,7 +69,7 @@ async function check(question: Question, version: string): Promise<Answer> {
     if (question.interrupted?.() === true) throw new Stopped('interrupted');
     watchMemory();
     if (question.timeLimit !== undefined && seconds() > question.timeLimit)
-      throw new Stopped(`the time limit of ${question.timeLimit} s`);
+      throw new OutOfTime(`the time limit of ${question.timeLimit} s`);
   };
   try {
     const { model, sources } = question.model ?? (await read(question));
@@ -88,12 +90,10 @@ async function check(question: Question, version: string): Promise<Answer> {
       seconds: seconds(),
     };
   } catch (error) {
-    if (error instanceof Stopped || outOfMemory(error))
-      return stoppedAnswer(
-        version,
-        error instanceof Stopped ? error.message : outOfMemoryText(error),
-        last,
-      );
+    if (error instanceof OutOfTime) return stoppedAnswer(version, error.message, last);
+    if (error instanceof Stopped)
+      return { ...stoppedAnswer(version, error.message, last), isAborted: true };
+    if (outOfMemory(error)) return stoppedAnswer(version, outOfMemoryText(error), last);
     const isTooDeep = stackOverflow(error);
     if (isTooDeep) question.overflowed?.();
     const wrong = isTooDeep ? tooDeep(known) : error;

@@ -307,11 +307,15 @@ function outcomeOf({ verdict, property, error, trace, distinct: states }: CheckR
   };
 }
 
-function failureOf({ errorClass, message }: TlaError, steps: number, states: number): Outcome {
+function failureOf(
+  { errorClass, kind, message }: TlaError,
+  steps: number,
+  states: number,
+): Outcome {
   if (errorClass !== 'evaluation') return { k: 'unsupported', message, states };
   return {
     k: 'fails',
-    by: message.startsWith('Assertion failed') ? ASSERTION : EVALUATION_ERROR,
+    by: kind === 'assertion' ? ASSERTION : EVALUATION_ERROR,
     steps,
     states,
     message,

@@ -82,6 +82,8 @@ export interface Row {
   readonly seconds: number;
   /** The exit code for an error in the model. */
   readonly exit?: number;
+  /** Set if that error is an integer beyond 32 bits. */
+  readonly hasOverflowed?: true;
   /** The reason why the status is not `passed`, unless that is a gap. */
   readonly problem?: Problem;
   /** How an unexpected result differs: by a violation, by a missing one, or only in its counts. */
@@ -357,6 +359,7 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     ...failed,
     status: 'error',
     exit: exitCodeOf(answer.error?.errorClass ?? 'evaluation'),
+    ...(answer.error?.kind === 'overflow' && { hasOverflowed: true }),
     problem,
   };
 }

@@ -100,7 +100,7 @@ function withPastDeadlock(first: Row, second: Row): Row {
       unproved,
       warnings: [...row.warnings, ...reasonsOfGaps(second)],
     };
-  if (isLimit(problem) && second.stoppedBy === undefined) {
+  if (isAtLimit(second)) {
     const states = counted(second.counts.distinct ?? 0, 'state');
     const message =
       `the search past the expected deadlock is incomplete, with no violation in ${states}: ${problem.message}. ` +
@@ -130,13 +130,13 @@ function withPastDeadlock(first: Row, second: Row): Row {
 /** The warnings that say why a property was never tested. */
 function reasonsOfGaps({ gaps = [], warnings }: Row): Row['warnings'] {
   const open = gaps.filter(({ isAccepted }) => !isAccepted);
-  return warnings.filter(({ message }) => open.some(({ name }) => message.startsWith(`${name}: `)));
+  return warnings.filter(({ gap }) => open.some(({ name }) => name === gap));
 }
 
 /**
  * An infinite model ends at a limit of the search, or at the largest integer. Both are the same on
  * every machine, unlike the limits of time and memory.
  */
-function isLimit({ rule, message }: Problem): boolean {
-  return rule === 'incomplete' || /\bOverflow: /.test(message);
+function isAtLimit({ problem, hasOverflowed, stoppedBy }: Row): boolean {
+  return stoppedBy === undefined && (problem?.rule === 'incomplete' || hasOverflowed === true);
 }

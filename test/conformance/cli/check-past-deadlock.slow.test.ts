@@ -6,7 +6,7 @@ Start == x = 0 /\\ x' \\in {1, 2}
 Next == Start \\/ (x \\in 2..4 /\\ x' = x + 1)
 Endless == Start \\/ (x > 1 /\\ x' = x + 1)
 Doubling == Start \\/ (x > 1 /\\ x' = x * 2)
-Asserting == Next /\\ Assert(x < 4, "too large")
+Asserting == Next /\\ Assert(x < 4, "Overflow: too large")
 Spec == Init /\\ [][Next]_x /\\ WF_x(Next)
 Natural == x >= 0
 Idle == x > 9 => x = 0
@@ -95,7 +95,7 @@ it.each([
   expect(ran).toMatchObject({ code, out: expect.stringMatching(text) });
 });
 
-it('an expected deadlock does not hide a false assertion', async () => {
+it('an expected deadlock does not hide a false assertion, even if its text resembles a limit', async () => {
   const { code, out } = await check(`${EXPECTED}INIT Init NEXT Asserting`);
   expect(out).toContain('too large');
   expect(code).not.toBe(0);

@@ -3,7 +3,7 @@
  * that turns its text into a function.
  */
 import { linked, nth } from '../../common/cast.ts';
-import { type Loc, TlaError } from '../../common/errors.ts';
+import { assertionError, type Loc, overflowError, TlaError } from '../../common/errors.ts';
 import type { Model } from '../../semantics/model.ts';
 import { FALSE, Heap, K_STR, TRUE } from '../../values/heap.ts';
 import { LayoutMismatch } from '../runtime/layout.ts';
@@ -27,7 +27,7 @@ function createRuntime(
     throw new TlaError('evaluation', message, locs[loc]);
   };
   return {
-    ...arithmetic(heap, fail),
+    ...arithmetic(heap, fail, locs),
     ...sequences(heap, fail),
     ...listing(heap, locs),
     LAZY: (f: () => number) => {
@@ -75,8 +75,9 @@ function createRuntime(
     },
     fail,
     unchanged: outsideDomain(model, locs),
-    assertFailed: (message: number, loc: number) =>
-      fail(`Assertion failed: ${heap.toText(message)}`, loc),
+    assertFailed: (message: number, loc: number) => {
+      throw assertionError(heap.toText(message), locs[loc]);
+    },
     print: (text: string) => {
       if (!run.isQuiet) onPrint(text);
     },
@@ -120,9 +121,11 @@ function resultOf(results: Results, args: readonly unknown[]): Result {
 
 type Fail = (message: string, loc: number) => never;
 
-function arithmetic(heap: Heap, fail: Fail): object {
-  const OV = (n: number, loc: number): number =>
-    n >= MIN && n <= MAX ? n : fail('Overflow: the result is not an integer of 32 bits', loc);
+function arithmetic(heap: Heap, fail: Fail, locs: readonly Loc[]): object {
+  const overflow = (loc: number): never => {
+    throw overflowError('the result is not an integer of 32 bits', locs[loc]);
+  };
+  const OV = (n: number, loc: number): number => (n >= MIN && n <= MAX ? n : overflow(loc));
   // V8 inlines only so much code into a function, so the rare cases stay out of `N`.
   const largeInteger = (id: number, loc: number, operator: string | undefined): number => {
     if (heap.isInt(id)) return heap.intVal(id);

@@ -1,7 +1,7 @@
 /**
  * String conversions (SVG, atoi, TLCExt's model values), and the modules Bitwise and Combinatorics.
  */
-import { TlaError } from '../../common/errors.ts';
+import { overflowError, TlaError } from '../../common/errors.ts';
 import { type Heap, K_STR } from '../../values/heap.ts';
 import { binomial } from '../../values/sizes.ts';
 import { int } from '../generator/code.ts';
@@ -97,8 +97,7 @@ function choose(n: number, k: number): number {
   if (n < 0 || k < 0)
     throw new TlaError('evaluation', 'The arguments of choose should be natural numbers');
   const out = binomial(n, k);
-  if (out > 2147483647)
-    throw new TlaError('evaluation', `Overflow: ${n} choose ${k} is not a 32-bit integer`);
+  if (out > 2147483647) throw overflowError(`${n} choose ${k} is not a 32-bit integer`);
   return out;
 }
 
