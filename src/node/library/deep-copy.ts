@@ -4,6 +4,7 @@ import { formOf, isObject } from './parts.ts';
 
 /**
  * Copies a value that its codec cannot copy. Unlike `structuredClone`, it keeps the classes.
+ * The copy is not frozen.
  * @throws TypeError if the value has hidden data
  */
 export function deepCopy<T>(x: T, copies: Map<object, object> = new Map()): T {
@@ -23,8 +24,13 @@ export function deepCopy<T>(x: T, copies: Map<object, object> = new Map()): T {
   if (ArrayBuffer.isView(x)) return asGiven(copy);
   for (const key of Reflect.ownKeys(x)) {
     const property = Object.getOwnPropertyDescriptor(x, key) ?? {};
-    if ('value' in property) property.value = deepCopy(property.value, copies);
-    Object.defineProperty(copy, key, property);
+    const value = 'value' in property && {
+      value: deepCopy(property.value, copies),
+      writable: true,
+    };
+    // The `length` of an array exists already, and is never configurable.
+    const configurable = !Object.hasOwn(copy, key);
+    Object.defineProperty(copy, key, { ...property, ...value, configurable });
   }
   return asGiven(copy);
 }

@@ -125,7 +125,17 @@ function readMoment(x: Moment): unknown {
 
 /** The entries are a list, because their order decides which one is evicted next. */
 function readLruCache(x: Map<unknown, unknown> & { max: number; maxSize: number }): unknown {
-  return { max: x.max, maxSize: x.maxSize, entries: [...x.entries()] };
+  // `decode` creates its own function for the sizes, so only its presence counts.
+  const options = Object.entries(x).map(([name, value]) => [
+    name,
+    typeof value === 'function' || value,
+  ]);
+  return {
+    ...Object.fromEntries(options),
+    max: x.max,
+    maxSize: x.maxSize,
+    entries: [...x.entries()],
+  };
 }
 
 /** The order of an `OrderedMap` or `OrderedSet` of Immutable.js is a part of its value. */

@@ -112,7 +112,11 @@ class Comparison {
 
   private scalars(ours: unknown, theirs: unknown): Loss | undefined {
     if (ours === theirs || Object.is(ours, theirs)) return undefined;
-    const areClosures = typeof ours === 'function' && typeof theirs === 'function';
+    // The constructor of a decimal number holds its precision, which `contents` must not hide.
+    const areClosures =
+      typeof ours === 'function' &&
+      typeof theirs === 'function' &&
+      this.keys.at(-1) !== 'constructor';
     return this.lost(areClosures ? 'is a closure, whose variables are hidden' : undefined);
   }
 

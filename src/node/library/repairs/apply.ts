@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { asGiven } from '../../../core/assert.ts';
 import { deepCopy } from '../deep-copy.ts';
 import type { Codec } from '../machine.ts';
@@ -15,11 +16,23 @@ import {
   stepTo,
   viewOf,
 } from './format.ts';
+import { hasBytes, movedInto } from './views.ts';
 
 type Contents = Codec<unknown>['contents'];
 
-/** A part of an object, and its key if it is a property or an item of a list. */
-type Part = readonly [value: unknown, key?: PropertyKey];
+/** Puts another value in the place of a part. */
+type Put = (holder: object, value: unknown) => void;
+
+type Part = readonly [value: unknown, put?: Put];
+
+const atKey =
+  (key: PropertyKey): Put =>
+  (holder, value) =>
+    Reflect.set(holder, key, value);
+const inMap =
+  (key: unknown): Put =>
+  (holder, value) =>
+    types.isMap(holder) && Map.prototype.set.call(holder, key, value);
 
 /** Returns an object's parts by their steps. */
 function partsOf(x: object): ReadonlyMap<string, Part> {
@@ -28,14 +41,15 @@ function partsOf(x: object): ReadonlyMap<string, Part> {
   const parts = new Map<string, Part>();
   for (const [n, item] of items(view).entries()) {
     if (kind === 'list') {
-      if (isObject(item)) parts.set(stepTo.value(n), [item, n]);
+      if (isObject(item)) parts.set(stepTo.value(n), [item, atKey(n)]);
       continue;
     }
     const [key, value] = kind === 'map' ? asGiven<unknown[]>(item) : [item];
     if (isObject(key)) parts.set(stepTo.key(n), [key]);
-    if (isObject(value)) parts.set(stepTo.value(labelOf(key, n)), [value]);
+    if (isObject(value)) parts.set(stepTo.value(labelOf(key, n)), [value, inMap(key)]);
   }
-  for (const key of keys(view)) parts.set(stepTo.property(key), [Reflect.get(view, key), key]);
+  for (const key of keys(view))
+    parts.set(stepTo.property(key), [Reflect.get(view, key), atKey(key)]);
   return parts;
 }
 
@@ -57,10 +71,10 @@ function objectsAt(
   for (let n = 1; n < round.steps.length; n++) {
     const { parent, step, fix } = placeAt(round, n);
     const holder = objects[parent];
-    const [found, key] = (holder && partAt(holder, step)) ?? [];
-    const isSplit = fix?.isSplit === true && holder !== undefined && key !== undefined;
+    const [found, put] = (holder && partAt(holder, step)) ?? [];
+    const isSplit = fix?.isSplit === true && holder !== undefined && put !== undefined;
     const value = isSplit ? deepCopy(found) : found;
-    if (isSplit) editor.edit(holder, (target) => Reflect.set(target, key, value));
+    if (isSplit) editor.edit(holder, (target) => put(target, value));
     objects.push(isObject(value) ? value : undefined);
   }
   return objects;
@@ -83,28 +97,28 @@ function positionsOf(labels: readonly string[], x: object): readonly number[] {
   return labels.flatMap((label) => positions.get(label) ?? []);
 }
 
-/**
- * Applies one round to a copy that was just decoded.
- * @param isForeign whether an object exists outside of the copy, and must not be changed
- * @throws ForeignObjectError
- */
-export function afterRound<S>(
-  copy: S,
-  round: Round,
-  contents: Contents,
-  isForeign: (x: object) => boolean = () => false,
-): S {
+function change(x: object, fix: Fix, editor: Editor, blocks: Map<number, ArrayBuffer>): void {
+  const { items, isThawed, lastIndex, overlap } = fix;
+  if (items !== undefined) editor.reorder(x, positionsOf(items, x));
+  if (isThawed === true) editor.thaw(x);
+  if (fix.absent ?? fix.unset ?? fix.keys ?? fix.prototype)
+    editor.edit(x, (target) => changeProperties(target, fix));
+  if (lastIndex !== undefined) Reflect.set(x, 'lastIndex', lastIndex);
+  if (overlap !== undefined && hasBytes(x)) editor.replace(x, movedInto(blocks, x, overlap));
+}
+
+/** Applies one round to a copy that was just decoded. */
+export function afterRound<S>(copy: S, round: Round, contents: Contents): S {
   if (!isObject(copy)) return copy;
-  const editor = new Editor(contents, isForeign);
+  const editor = new Editor(contents);
   const objects = objectsAt(round, copy, contents, editor);
+  const blocks = new Map<number, ArrayBuffer>();
   for (const [n, x] of objects.entries()) {
     const { fix } = placeAt(round, n);
     if (x === undefined || fix === undefined) continue;
     const same = objects[fix.sameAs ?? -1];
     if (same !== undefined) editor.replace(x, same);
-    if (fix.items !== undefined) editor.reorder(x, positionsOf(fix.items, x));
-    if (fix.absent ?? fix.unset ?? fix.keys ?? fix.prototype)
-      editor.edit(x, (target) => changeProperties(target, fix));
+    else change(x, fix, editor, blocks);
   }
   return asGiven(editor.finish(copy));
 }

@@ -4,14 +4,12 @@ import { isSortedMap, SortedMap } from '../../server/values/sorted-map.ts';
 import type { Codec } from '../machine.ts';
 import { formOf, isObject } from '../parts.ts';
 import { viewOf } from './format.ts';
+import { isRecordOrList } from './object-fixes.ts';
 
 /**
  * Changes the objects of a decoded copy. It changes them in place wherever it can, because private
  * fields and closures may refer to them. A change that is impossible has no effect.
  */
-
-/** The decoded copy contains an object that `decode` did not create, and that would be changed. */
-export class ForeignObjectError extends Error {}
 
 /** A subclass may iterate over other things than it stores. */
 function storedItems(x: object): readonly unknown[] {
@@ -30,8 +28,15 @@ function refill(x: object, items: readonly unknown[]): void {
   }
 }
 
+function emptyLike(x: object): object {
+  if (types.isMap(x)) return new Map();
+  if (types.isSet(x)) return new Set();
+  return Array.isArray(x) ? new Array(x.length) : {};
+}
+
 function thawed(x: object): object {
-  const copy = Object.setPrototypeOf(Array.isArray(x) ? [] : {}, Object.getPrototypeOf(x));
+  const copy = Object.setPrototypeOf(emptyLike(x), Object.getPrototypeOf(x));
+  refill(copy, storedItems(x));
   for (const key of Reflect.ownKeys(x)) {
     const { enumerable = true, value } = Object.getOwnPropertyDescriptor(x, key) ?? {};
     Reflect.defineProperty(copy, key, { enumerable, value, writable: true, configurable: true });
@@ -73,11 +78,10 @@ interface Frame {
 
 export class Editor {
   private readonly contents: Codec<unknown>['contents'];
-  private readonly isForeign: (x: object) => boolean;
   private readonly replacements: Map<unknown, object> = new Map();
 
-  constructor(contents: Editor['contents'], isForeign: Editor['isForeign']) {
-    [this.contents, this.isForeign] = [contents, isForeign];
+  constructor(contents: Editor['contents']) {
+    this.contents = contents;
   }
 
   /** Replaces every reference to an object, once `finish` is called. */
@@ -87,12 +91,17 @@ export class Editor {
 
   /** Changes an object's properties. A frozen object is replaced by a changed one. */
   edit(x: object, change: (target: object) => void): void {
-    const { kind, hidden } = formOf(x);
-    const canBeCopied = Array.isArray(x) || (kind === 'object' && hidden === undefined);
-    if (Object.isExtensible(x) || !canBeCopied) return change(this.own(x));
-    const copy = thawed(x);
+    const target = this.current(x);
+    if (Object.isExtensible(target) || !isRecordOrList(target)) return change(target);
+    const copy = thawed(target);
     change(copy);
-    this.replace(x, lockLike(copy, x));
+    this.replace(target, lockLike(copy, target));
+  }
+
+  thaw(x: object): void {
+    const target = this.current(x);
+    // The view of a collection lacks the methods with which immer has frozen it.
+    this.replace(target, thawed(isRecordOrList(target) ? target : viewOf(target)));
   }
 
   /** @param positions the present position of each item of a map or a set, in their new order */
@@ -100,7 +109,7 @@ export class Editor {
     const items = storedItems(x);
     const order = new Set([...positions.filter((n) => n < items.length), ...items.keys()]);
     refill(
-      this.own(x),
+      x,
       Array.from(order, (n) => items[n]),
     );
   }
@@ -121,12 +130,6 @@ export class Editor {
       }
     }
     return this.current(state);
-  }
-
-  /** @throws ForeignObjectError */
-  private own(x: object): object {
-    if (this.isForeign(x)) throw new ForeignObjectError();
-    return x;
   }
 
   private current<T>(x: T): T {
@@ -152,7 +155,7 @@ export class Editor {
     );
     if (isSortedMap(x)) this.replace(x, new SortedMap(asGiven<[string, unknown][]>(items)));
     else if (isPersistent === true) this.replace(x, asGiven<Persistent>(x).clear().merge(items));
-    else if (items.length > 0) refill(this.own(x), items);
+    else if (items.length > 0) refill(x, items);
     const keys = keysOf(x).filter((key) => this.replacements.has(valueAt(x, key)));
     if (keys.length > 0)
       this.edit(x, (target) => {

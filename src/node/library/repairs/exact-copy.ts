@@ -2,12 +2,17 @@ import { InvalidValueError } from '../errors.ts';
 import type { Codec } from '../machine.ts';
 import { compared } from '../same-state.ts';
 import { afterRound } from './apply.ts';
-import { ForeignObjectError } from './editor.ts';
-import { LayoutComparison } from './find.ts';
+import { LayoutComparison, type Rules } from './find.ts';
 import { type Fix, pathTo, placeAt, type Repairs, type Round } from './format.ts';
 
 /** A round can uncover more: the parts of a split object are compared only in the next one. */
 const MAX_ROUNDS = 4;
+
+/**
+ * A second copy shows which objects are constants of the program. A state with more objects gets
+ * one only if its layout differs, which it does if a constant stands for two of them.
+ */
+const MAX_DECODED_TWICE = 10_000;
 
 export interface ExactCopy<S> {
   readonly copy: S;
@@ -20,17 +25,21 @@ export interface ExactCopy<S> {
 function problemOf(round: Round, fix: Fix, root: string): string {
   if (fix.sameAs !== undefined)
     return `is no longer the same object as ${pathTo(round, fix.sameAs, root)}`;
-  if (fix.isSplit === true) return 'is shared with another part';
-  if (fix.absent !== undefined) return `has the further property ${fix.absent[0]}`;
-  if (fix.unset !== undefined) return `lacks the value undefined at ${fix.unset[0]}`;
-  return fix.prototype === undefined ? 'has another order' : 'has another class';
+  if (fix.isSplit) return 'is shared with another part, or with a constant of the program';
+  if (fix.isThawed) return 'is frozen';
+  if (fix.overlap) return 'no longer shares its bytes with another view';
+  if (fix.absent) return `has the further property ${fix.absent[0]}`;
+  if (fix.unset) return `lacks the value undefined at ${fix.unset[0]}`;
+  return (fix.items ?? fix.keys) ? 'has another order' : 'is different';
 }
 
-function unrepaired(round: Round, root: string, cause: string): InvalidValueError {
+function unrepaired(round: Round, root: string): InvalidValueError {
   const n = round.fixAt.findIndex((fix) => fix >= 0);
   const path = pathTo(round, n, root);
   const problem = problemOf(round, placeAt(round, n).fix ?? {}, root);
-  const message = `${path} ${problem} after encode and decode. Lockstep cannot repair that, because ${cause}`;
+  const cause =
+    'Lockstep cannot repair a private field, nor a copy that `contents` has made, so `decode` must restore this';
+  const message = `${path} ${problem} after encode and decode. ${cause}`;
   return new InvalidValueError({ path, message });
 }
 
@@ -49,26 +58,25 @@ export function exactCopy<S>(
   keepsDefaults: boolean = false,
 ): ExactCopy<S> {
   const { contents } = codec;
-  const compare = (copy: S): { layouts: LayoutComparison; isChanged: boolean } => {
+  const check = (copy: S): { readonly rules: Rules; readonly isChanged: boolean } => {
     const { fault, isChanged, pairsByPosition } = compared(state, copy, contents, root);
     if (fault !== undefined) throw new InvalidValueError(fault);
-    const rules = { contents, pairsByPosition, keepsDefaults };
-    return { layouts: new LayoutComparison(state, copy, rules), isChanged };
+    return { rules: { contents, pairsByPosition, keepsDefaults }, isChanged };
   };
   let copy = codec.decode(data());
-  const { layouts: first, isChanged } = compare(copy);
+  let { rules, isChanged } = check(copy);
+  const first = new LayoutComparison(state, copy, rules);
   const repairs: Round[] = [];
-  for (let round = first.round(); round !== undefined; round = compare(copy).layouts.round()) {
-    if (repairs.push(round) > MAX_ROUNDS)
-      throw unrepaired(round, root, 'it is in a private field, or cannot be changed');
-    // An object that is in two copies belongs to the program, so the repairs go to a second one.
-    if (repairs.length === 1) copy = codec.decode(data());
-    try {
-      copy = afterRound(copy, round, contents, (x) => first.isInCopy(x));
-    } catch (error) {
-      if (!(error instanceof ForeignObjectError)) throw error;
-      throw unrepaired(round, root, 'decode returns an object that it has not created');
-    }
+  if (first.isEqual && first.objects.size > MAX_DECODED_TWICE) return { copy, repairs, isChanged };
+
+  const foreign = first.objects;
+  copy = codec.decode(data());
+  for (;;) {
+    const isLenient = repairs.length > 0;
+    const round = new LayoutComparison(state, copy, { ...rules, foreign, isLenient }).round();
+    if (round === undefined) return { copy, repairs, isChanged };
+    if (repairs.push(round) > MAX_ROUNDS) throw unrepaired(round, root);
+    copy = afterRound(copy, round, contents);
+    ({ rules } = check(copy));
   }
-  return { copy, repairs, isChanged };
 }

@@ -1,21 +1,21 @@
+import { types } from 'node:util';
 import { asGiven } from '../../../core/assert.ts';
 import { isImmutableValue, withKnownValues } from '../known-values.ts';
 import type { Codec } from '../machine.ts';
 import { partnersOf } from '../pairing.ts';
 import { formOf, isObject } from '../parts.ts';
+import { CONTENTS, type Fix, labelOf, type Round, stepTo, viewOf } from './format.ts';
 import {
-  CONTENTS,
-  type Fix,
-  labelOf,
-  type PrototypeName,
-  type Round,
-  stepTo,
-  viewOf,
-} from './format.ts';
+  areSame,
+  fixOfClass,
+  fixOfHoles,
+  fixOfKeys,
+  isRecordOrList,
+  type Key,
+} from './object-fixes.ts';
+import { hasBytes, Views } from './views.ts';
 
 /** Compares the layouts of a state and of a copy that has all of its values. */
-
-type Key = string | symbol;
 
 export interface Rules {
   /** The codec's own function. */
@@ -23,43 +23,13 @@ export interface Rules {
   /** See `partnersOf`. */
   readonly pairsByPosition: boolean;
   readonly keepsDefaults: boolean;
-}
-
-function prototypeOf(x: object): PrototypeName {
-  if (ArrayBuffer.isView(x)) return Buffer.isBuffer(x) ? 'Buffer' : 'Uint8Array';
-  return Object.getPrototypeOf(x) === null ? 'none' : 'Object';
-}
-
-function areSame(a: readonly Key[], b: readonly Key[]): boolean {
-  return a.length === b.length && a.every((key, n) => key === b[n]);
-}
-
-const isName = (key: Key): key is string => typeof key === 'string';
-
-/** Returns the changes that give `theirs` the properties of `ours`. */
-function fixOfKeys(ours: object, theirs: object, keepsDefaults: boolean): Fix | undefined {
-  const { keys } = formOf(ours);
-  const wanted = keys(ours).filter(isName);
-  const present = keys(theirs).filter(isName);
-  const unset = wanted.filter(
-    (key) =>
-      Reflect.get(ours, key) === undefined &&
-      (!Object.hasOwn(theirs, key) || (!keepsDefaults && Reflect.get(theirs, key) !== undefined)),
-  );
-  const absent = keepsDefaults ? [] : present.filter((key) => !Object.hasOwn(ours, key));
-  const ordered = wanted.filter(
-    (key) => Object.hasOwn(theirs, key) || Reflect.get(ours, key) === undefined,
-  );
-  const isInOrder = areSame(
-    ordered,
-    present.filter((key) => Object.hasOwn(ours, key)),
-  );
-  if (absent.length + unset.length === 0 && isInOrder) return undefined;
-  return {
-    ...(absent.length > 0 && { absent }),
-    ...(unset.length > 0 && { unset }),
-    ...(!isInOrder && { keys: ordered }),
-  };
+  /** The objects of another copy. Those that are in this one too are constants of the program. */
+  readonly foreign?: ReadonlyMap<object, unknown>;
+  /**
+   * Whether private data may differ as the values of JSON do: in the identity of frozen objects,
+   * and in properties that are `undefined`. Neither can lose a write.
+   */
+  readonly isLenient?: boolean;
 }
 
 /** A step, whose text is made only if it is stored: a property, or an index in a list. */
@@ -79,10 +49,13 @@ export class LayoutComparison {
   private readonly theirs: object[] = [];
   private readonly parents: number[] = [];
   private readonly links: Link[] = [];
+  /** The visits of objects with private fields, and those below them. */
+  private readonly inPrivate: Set<number> = new Set();
+  private readonly views: Views = new Views();
   private readonly fixes: Map<number, Fix> = new Map();
   /** For each object of the state, the visit whose object of the copy stays. */
   private readonly kept: Map<object, number> = new Map();
-  /** For each object of the copy, the object of the state that it stands for. */
+  /** For each object of the copy, the first object of the state that it stands for. */
   private readonly owners: Map<object, object> = new Map();
 
   constructor(state: unknown, copy: unknown, rules: Rules) {
@@ -91,15 +64,21 @@ export class LayoutComparison {
     let hasSharing = false;
     for (let n = 0; n < this.ours.length; n++) hasSharing = !this.visit(n) || hasSharing;
     if (hasSharing) this.compareSharing();
+    for (const [n, overlap] of this.views.lostOverlaps()) this.fix(n, { overlap });
   }
 
-  isInCopy(x: object): boolean {
-    return this.owners.has(x);
+  get isEqual(): boolean {
+    return this.fixes.size === 0;
+  }
+
+  /** The objects of the copy are its keys. */
+  get objects(): ReadonlyMap<object, unknown> {
+    return this.owners;
   }
 
   /** Returns `undefined` if the layouts are equal. */
   round(): Round | undefined {
-    if (this.fixes.size === 0) return undefined;
+    if (this.isEqual) return undefined;
     const isNeeded = new Uint8Array(this.ours.length);
     const mark = (visit: number): void => {
       for (let n = visit; n >= 0 && isNeeded[n] === 0; n = this.parents[n] ?? -1) isNeeded[n] = 1;
@@ -130,6 +109,7 @@ export class LayoutComparison {
 
   private add(ours: unknown, theirs: unknown, parent: number, link: Link): void {
     if (!isObject(ours) || !isObject(theirs)) return;
+    if (this.inPrivate.has(parent)) this.inPrivate.add(this.ours.length);
     this.ours.push(ours);
     this.theirs.push(theirs);
     this.parents.push(parent);
@@ -153,28 +133,52 @@ export class LayoutComparison {
     if (first === undefined) this.kept.set(ours, n);
     if (!isTaken) this.owners.set(theirs, ours);
     const isNew = first === undefined && !isTaken;
-    // Copies of an immutable collection are not merged, but the objects in them are.
-    if (isNew || (isImmutableValue(ours) && this.theirs[first ?? -1] !== theirs))
+    if (this.isConstantOfCopy(ours, theirs)) this.fix(n, { isSplit: true });
+    // Copies of a value are not merged, but the objects in them are.
+    else if (isNew || ((first === undefined || !isTaken) && this.isValue(n)))
       this.compare(n, ours, theirs);
     return isNew;
   }
 
+  /** Neither a repair nor a later command may change such an object. */
+  private isConstantOfCopy(ours: object, theirs: object): boolean {
+    if (ours === theirs || this.rules.foreign?.has(theirs) !== true) return false;
+    return !isImmutableValue(theirs) && !(Object.isFrozen(theirs) && isRecordOrList(theirs));
+  }
+
+  private isLenientAt(n: number): boolean {
+    return this.rules.isLenient === true && this.inPrivate.has(this.parents[n] ?? -1);
+  }
+
+  /** Whether the identity of the visited object does not count. */
+  private isValue(n: number): boolean {
+    const ours = asGiven<object>(this.ours[n]);
+    if (isImmutableValue(ours)) return true;
+    return this.isLenientAt(n) && Object.isFrozen(ours) && isRecordOrList(ours);
+  }
+
   private compare(n: number, a: object, b: object): void {
+    if (formOf(a).hidden !== undefined) this.inPrivate.add(n);
     const contents = this.links[n] === TO_CONTENTS ? undefined : this.rules.contents;
     const standIn = contents?.(a) ?? a;
     if (standIn !== a) return this.add(standIn, contents?.(b), n, TO_CONTENTS);
-    const prototype = prototypeOf(a);
-    if (prototype !== prototypeOf(b)) this.fix(n, { prototype });
-    if (ArrayBuffer.isView(a)) return;
+    if (!isImmutableValue(a)) this.fix(n, fixOfClass(a, b));
     const ours = viewOf(a);
     const theirs = viewOf(b);
-    const { kind, items, keys } = formOf(ours);
-    if (kind === 'list') {
-      const list = items(ours);
-      const listed = items(theirs);
-      for (let index = 0; index < list.length; index++)
-        this.add(list[index], listed[index], n, index);
-    } else if (kind !== 'object') this.compareItems(n, ours, theirs);
+    const { kind } = formOf(ours);
+    if (kind === 'list' && !Array.isArray(a) && hasBytes(a))
+      return this.views.add(n, a, asGiven(b));
+    if (kind === 'list') this.compareLists(n, ours, theirs);
+    else if (kind !== 'object') this.compareItems(n, ours, theirs);
+    const mayDiffer = this.compareProperties(n, ours, theirs);
+    // The view of an error has a name even if the error only inherits it.
+    if (ours !== a && types.isNativeError(a)) this.compareKeys(n, a, b);
+    else if (mayDiffer) this.compareKeys(n, ours, theirs);
+  }
+
+  /** Returns whether the keys need a closer look. */
+  private compareProperties(n: number, ours: object, theirs: object): boolean {
+    const { kind, keys } = formOf(ours);
     const names = keys(ours);
     let hasUndefined = false;
     for (const key of names) {
@@ -182,8 +186,20 @@ export class LayoutComparison {
       hasUndefined ||= value === undefined;
       if (isObject(value)) this.add(value, Reflect.get(theirs, key), n, key);
     }
-    if (kind !== 'list' && (hasUndefined || !areSame(names, keys(theirs))))
-      this.fix(n, fixOfKeys(ours, theirs, this.rules.keepsDefaults));
+    return kind !== 'list' && (hasUndefined || !areSame(names, keys(theirs)));
+  }
+
+  private compareKeys(n: number, ours: object, theirs: object): void {
+    this.fix(n, fixOfKeys(ours, theirs, this.rules.keepsDefaults, this.isLenientAt(n)));
+  }
+
+  private compareLists(n: number, a: object, b: object): void {
+    const { items } = formOf(a);
+    const ours = items(a);
+    const theirs = items(b);
+    for (let index = 0; index < ours.length; index++)
+      this.add(ours[index], theirs[index], n, index);
+    if (ours.includes(undefined)) this.fix(n, fixOfHoles(ours, theirs));
   }
 
   private compareItems(n: number, a: object, b: object): void {
@@ -211,28 +227,24 @@ export class LayoutComparison {
    * Of several objects of the copy for one of the state, the one with the highest rank stays. A
    * constant of the program must stay, and an object in a private field cannot be replaced.
    */
-  private ranks(): Uint8Array {
-    const ranks = new Uint8Array(this.ours.length);
-    for (const [n, parent] of this.parents.entries()) {
-      const holder = this.theirs[parent];
-      if (this.ours[n] === this.theirs[n]) ranks[n] = 2;
-      else if (ranks[parent] === 1 || (holder && formOf(holder).hidden !== undefined)) ranks[n] = 1;
-    }
-    return ranks;
+  private rankOf(n: number): number {
+    if (this.ours[n] === this.theirs[n]) return 2;
+    return Number(this.inPrivate.has(this.parents[n] ?? -1));
   }
 
   private compareSharing(): void {
-    const ranks = this.ranks();
-    for (const [n, rank] of ranks.entries()) {
+    // An object that stands for several may be a constant, so none of them keeps it.
+    const overused = new Set<object>();
+    for (const n of this.ours.keys()) {
       const [ours, theirs] = this.pairAt(n);
-      if (rank > (ranks[this.kept.get(ours) ?? n] ?? 0)) this.kept.set(ours, n);
-      if (ours === theirs) this.owners.set(theirs, ours);
+      if (this.rankOf(n) > this.rankOf(this.kept.get(ours) ?? n)) this.kept.set(ours, n);
+      if (this.owners.get(theirs) !== ours) overused.add(theirs);
     }
-    for (const n of ranks.keys()) {
+    for (const n of this.ours.keys()) {
       const [ours, theirs] = this.pairAt(n);
       const kept = this.kept.get(ours) ?? n;
-      if (isImmutableValue(ours)) continue;
-      if (this.owners.get(theirs) !== ours) this.fix(n, { isSplit: true });
+      if (ours === theirs || this.isValue(n)) continue;
+      if (overused.has(theirs)) this.fix(n, { isSplit: true });
       else if (this.theirs[kept] !== theirs) this.fix(n, { sameAs: kept });
     }
   }

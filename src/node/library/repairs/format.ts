@@ -3,11 +3,12 @@ import { read } from '../../../core/index.ts';
 import { oneOf, withFields } from '../../server/world/fields.ts';
 import { withKnownValues } from '../known-values.ts';
 import { formOf, isObject } from '../parts.ts';
+import type { Overlap } from './views.ts';
 
 /**
  * A codec may restore every value of a state and still change its layout: the order of its maps,
- * sets and keys, which references lead to one object, the class of its bytes, and the presence of
- * defaults. Nobody can tell whether a later command will depend on that. So the encoded state is
+ * sets and keys, which references lead to one object, the class of its bytes, what is frozen, and
+ * the presence of defaults. Nobody can tell whether a later command will depend on that. So the encoded state is
  * stored with repairs, which give the decoded copy the layout of the original.
  *
  * Snapshots and logs store this format, so it must not change.
@@ -24,7 +25,7 @@ export const PROTOTYPES: Readonly<Record<PrototypeName, object | null>> = {
 
 /** The changes to one object of the copy. */
 export interface Fix {
-  /** The object also stands for another one, so this place gets a copy of it. */
+  /** The object also stands for another one, or is a constant, so this place gets a copy of it. */
   readonly isSplit?: boolean;
   /** The object is replaced everywhere by the object at the place with this number. */
   readonly sameAs?: number;
@@ -37,6 +38,11 @@ export interface Fix {
   /** The properties in their right order. */
   readonly keys?: readonly string[];
   readonly prototype?: PrototypeName;
+  /** The object is replaced by one that is not frozen. */
+  readonly isThawed?: boolean;
+  readonly overlap?: Overlap;
+  /** The position of a regular expression. */
+  readonly lastIndex?: number;
 }
 
 /**
@@ -71,6 +77,9 @@ const readFix = withFields(
   {
     isSplit: read.flag,
     sameAs: read.index,
+    isThawed: read.flag,
+    overlap: withFields({ block: read.index, size: read.index, offset: read.index }),
+    lastIndex: read.index,
     items: texts,
     absent: texts,
     unset: texts,

@@ -98,17 +98,18 @@ function frozen<T>(x: T): T {
 }
 
 it.each([
-  ['', decode],
-  [', and freezes its result', (data: unknown) => frozen(decode(data))],
+  ['', decode, states],
+  [', and freezes its result', (data: unknown) => frozen(decode(data)), states],
+  [', and both are frozen', (data: unknown) => frozen(decode(data)), states.map(frozen)],
 ])(
   'a state is loaded as it was saved if its codec sorts, splits and adds defaults%s',
-  (_, read) => {
-    const property = fc.property(states, (state) => {
+  (_, read, all) => {
+    const property = fc.property(all, (state) => {
       const before = layout(state);
       expect(layout(reloaded<unknown>(state, { encode, decode: read }))).toEqual(before);
       expect(layout(state)).toEqual(before);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    fc.assert(property, { seed: 1, numRuns: 200 });
   },
 );
 
@@ -117,10 +118,10 @@ const json = { encode: (x: unknown) => x, decode: (x: never) => x };
 
 it('a frozen object stays frozen when it is repaired', () => {
   const job = { id: 1 };
-  const copy = reloaded<{ a: Job; b: Job }>(
-    { a: job, b: job },
-    { ...json, decode: frozen as never },
-  );
+  const copy = reloaded<{ a: Job; b: Job }>(frozen({ a: job, b: job }), {
+    ...json,
+    decode: frozen as never,
+  });
   expect([copy.a === copy.b, Object.isFrozen(copy), Object.isFrozen(copy.a)]).toEqual([
     true,
     true,
@@ -200,11 +201,88 @@ it('a constant that decode uses for several objects stays only where the state h
   expect(copy[1]?.tags).toBe(NO_TAGS);
 });
 
-it('a constant that decode returns is never changed', () => {
+it('a constant that decode returns is copied, and never changed', () => {
   const DEFAULT = { id: 1, tags: [] };
-  const save = () => reloaded<Job[]>([{ id: 1 }], { ...json, decode: () => [DEFAULT] });
-  expect(save).toThrow('decode returns an object that it has not created');
+  expect(reloaded<Job[]>([{ id: 1 }], { ...json, decode: () => [DEFAULT] })).toEqual([{ id: 1 }]);
   expect(DEFAULT).toEqual({ id: 1, tags: [] });
+  const [copy] = reloaded<Job[]>([{ id: 1, tags: [] }], {
+    ...json,
+    decode: () => [{ ...DEFAULT }],
+  });
+  expect(copy?.tags).not.toBe(DEFAULT.tags);
+});
+
+it('a list stays changeable if decode returns a frozen constant for it', () => {
+  const NONE = Object.freeze([]);
+  const copy = reloaded<number[][]>([[], []], { ...json, decode: () => [NONE, NONE] as never });
+  copy[0]?.push(1);
+  expect(copy).toEqual([[1], []]);
+});
+
+it('what a command could change before a snapshot, it can change afterwards', () => {
+  const state = { jobs: new Map([['a', { id: 1, tags: ['x'] }]]) };
+  const copy = reloaded<typeof state>(state, { encode, decode: (x) => frozen(decode(x)) as never });
+  copy.jobs.get('a')?.tags.push('y');
+  copy.jobs.set('b', { id: 2, tags: [] });
+  expect([...copy.jobs.values()].map(({ tags }) => tags)).toEqual([['x', 'y'], []]);
+});
+
+it('views of one buffer still see the writes of each other', () => {
+  const whole = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+  const pair = new Uint16Array(whole.buffer, whole.byteOffset + 2, 2);
+  const state = [whole.subarray(1), pair, Buffer.from([0])] as const;
+  const [bytes, numbers, other] = reloaded(state, {
+    encode: (views) => views.map((view) => [...view]),
+    decode: ([a, b, c]: [[], [], []]) =>
+      [Buffer.from(a), Uint16Array.from(b), Buffer.from(c)] as const,
+  });
+  bytes.fill(1);
+  expect([...numbers, ...other]).toEqual([257, 257, 0]);
+});
+
+it.each<[string, () => unknown, () => unknown, (x: never) => unknown]>([
+  ['the holes of an array', () => Array(2), () => [undefined, undefined], Object.keys],
+  ['an array without holes', () => [undefined], () => Array(1), Object.keys],
+  [
+    'the position of a regular expression',
+    () => Object.assign(/a/g, { lastIndex: 1 }),
+    () => /a/g,
+    (x: RegExp) => x.test('a'),
+  ],
+  [
+    'an error that only inherits its name',
+    () => new Error('lost'),
+    () => Object.assign(new Error('lost'), { name: 'Error' }),
+    JSON.stringify,
+  ],
+])('a snapshot restores %s', (_, make, decoded, look) => {
+  expect(look(decoded() as never)).not.toEqual(look(make() as never));
+  const copy = reloaded(make(), { encode: () => 0, decode: decoded });
+  expect(look(copy as never)).toEqual(look(make() as never));
+});
+
+it('private fields may lose the identity of a frozen object, but not of its parts', () => {
+  const job: Job = Object.freeze({ id: 1, tags: [] });
+  const [first, second] = reloaded([new Slot(job), new Slot(job)], slots) as [Slot, Slot];
+  expect(first.job).not.toBe(second.job);
+  expect(first.job.tags).toBe(second.job.tags);
+});
+
+it('a frozen cycle may be in two private fields', () => {
+  const cycle = (): Job => {
+    const job: Job = { id: 1 };
+    job.owner = job;
+    return Object.freeze(job);
+  };
+  const job = cycle();
+  const codec = { ...slots, encode: () => 0, decode: () => [new Slot(cycle()), new Slot(cycle())] };
+  expect(reloaded([new Slot(job), new Slot(job)], codec)).toHaveLength(2);
+});
+
+it('a copy that contents makes may lack a property that is undefined', () => {
+  const contents = (x: object) => (x instanceof Slot ? { ...x.job } : undefined);
+  const job = { id: 1, tags: undefined } as never;
+  expect(reloaded([new Slot(job)], { ...slots, contents })).toHaveLength(1);
 });
 
 it('a default that decode gains later is added to an earlier snapshot', () => {

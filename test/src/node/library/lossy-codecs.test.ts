@@ -1,10 +1,10 @@
 /** No log is dropped for a snapshot that does not restore the state. */
 import { enableMapSet, freeze, produce } from 'immer';
 import { Map as ImmutableMap, Record as ImmutableRecord, List, OrderedSet } from 'immutable';
-import { describe, expect, it } from 'vitest';
-import { deepCopy } from '../../../../src/node/library/deep-copy.ts';
+import { describe, expect, it, vi } from 'vitest';
 import { type Codec, createTestCluster, SortedMap } from '../../../../src/node/library/index.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
+import { LayoutComparison } from '../../../../src/node/library/repairs/find.ts';
 import { agree, sampleOf } from '../../../../src/node/server/checksums/track.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answerOf, answersOf, NAMES, restart } from './changes.ts';
@@ -13,17 +13,9 @@ const range = (length: number): number[] => Array.from({ length }, (_, n) => n);
 
 /** Saves `state` with a codec that brings back `copy`, and returns the path of the fault. */
 function faultOf(state: unknown, copy: unknown, contents?: Codec<unknown>['contents']) {
-  // Only a new object can be repaired.
-  const decoded = () => {
-    try {
-      return deepCopy(copy);
-    } catch {
-      return copy;
-    }
-  };
   const codec: Codec<unknown> = {
     encode: (x) => (x === 0 ? 0 : 1),
-    decode: (x) => (x === 0 ? 0 : decoded()),
+    decode: (x) => (x === 0 ? 0 : copy),
     contents,
   };
   const { app } = prepare<unknown, never>({
@@ -31,11 +23,15 @@ function faultOf(state: unknown, copy: unknown, contents?: Codec<unknown>['conte
     apply: (same) => ({ state: same }),
     codec: { state: codec },
   });
+  // This `decode` returns a constant, which cannot be repaired. exact-copy.test.ts tests the repairs.
+  const repairs = vi.spyOn(LayoutComparison.prototype, 'round').mockReturnValue(undefined);
   try {
     Array.from(app.save({ state }));
     return undefined;
   } catch (error) {
     return String(error).replace(/^InvalidValueError: the state cannot be saved: /, '');
+  } finally {
+    repairs.mockRestore();
   }
 }
 
@@ -466,4 +462,20 @@ describe('the order of an array', () => {
       expect(await answersOf(cluster)).toEqual([0, 0, answer]);
     },
   );
+});
+
+it('the options of an LRU cache belong to the state', () => {
+  // It has the marks by which the class of lru-cache is recognized.
+  class LRUCache {
+    readonly [Symbol.toStringTag] = 'LRUCache';
+    dump() {
+      return [];
+    }
+    entries() {
+      return [];
+    }
+  }
+  const cache = (ttl: number) => Object.assign(new LRUCache(), { ttl, sizeCalculation: () => 1 });
+  expect(faultOf(cache(1), cache(1))).toBeUndefined();
+  expect(faultOf(cache(1), cache(2))).toContain('state.ttl is different');
 });
