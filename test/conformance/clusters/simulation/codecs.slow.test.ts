@@ -206,7 +206,7 @@ it.each([
   },
 );
 
-it('the simulator reports an apply() that treats a default unlike a missing property', async () => {
+it('snapshots keep an apply() right that treats a default unlike a missing property', async () => {
   const machine = decoding((list) => list.map(filled));
   const apply: AnyMachine['apply'] = (jobs, next) => {
     const missing = listed(jobs as Jobs).filter(({ retries }) => retries === undefined);
@@ -217,7 +217,5 @@ it('the simulator reports an apply() that treats a default unlike a missing prop
       }),
     };
   };
-  expect(await simulatorVerdict({ ...machine, apply, digests: false })).toMatch(
-    /MachinesAgree|RestoreKeepsLog/,
-  );
+  expect(await simulatorVerdict({ ...machine, apply, digests: false })).toBeUndefined();
 });
