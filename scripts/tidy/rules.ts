@@ -370,10 +370,14 @@ export const RULES: readonly Rule[] = [
   { name: 'src is readonly', applies: isFunctional, check: checkReadonly },
   {
     name: 'immer is imported once',
-    // The test of codecs needs the frozen collections that a user's immer makes.
+    // The tests of codecs need the frozen collections that a user's immer makes.
     applies: (path) =>
       isCode(path) &&
-      !['src/core/immer.ts', 'test/src/node/library/lossy-codecs.test.ts'].includes(path),
+      ![
+        'src/core/immer.ts',
+        'test/src/node/library/exact-copy.test.ts',
+        'test/src/node/library/lossy-codecs.test.ts',
+      ].includes(path),
     check: checkImmer,
   },
   {

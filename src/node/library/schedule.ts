@@ -1,9 +1,9 @@
 import { asRecord } from '../../core/assert.ts';
 
 /**
- * Chooses the commands for the check of ignored writes, which calls `apply` a second time. A check can take 30 times as
- * long as the call. So the first calls are checked, the first ones of each kind of command, and a
- * few later ones.
+ * Chooses the commands for the check of ignored writes, which calls `apply` a second time. A check
+ * can take 30 times as long as the call. So the first calls are checked, the first ones of each
+ * kind of command, and a few later ones.
  */
 
 const FIRST_CALLS = 100;

@@ -114,7 +114,7 @@ export class Editor {
     );
   }
 
-  /** Makes the replacements, and returns the state. Parts come first, because they may be replaced. */
+  /** Makes the replacements, from the leaves upwards, and returns the state. */
   finish(state: object): object {
     if (this.replacements.size === 0) return state;
     const seen = new Set([this.current(state)]);

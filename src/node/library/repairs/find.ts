@@ -42,7 +42,7 @@ function stepOf(link: Link): string {
   return typeof link === 'number' ? stepTo.value(link) : stepTo.property(link);
 }
 
-/** Visits each reference to an object, in both states at once. Visits are known by their numbers. */
+/** Visits each reference to an object, in both states at once. The visits are numbered. */
 export class LayoutComparison {
   private readonly rules: Rules;
   private readonly ours: object[] = [];
@@ -204,7 +204,8 @@ export class LayoutComparison {
 
   private compareItems(n: number, a: object, b: object): void {
     const { kind, items, isPersistent } = formOf(a);
-    const [ours, theirs] = [items(a), items(b)];
+    const ours = items(a);
+    const theirs = items(b);
     const partOf = (item: unknown, part: 0 | 1): unknown =>
       kind === 'map' ? asGiven<unknown[]>(item)[part] : item;
     const keys = theirs.map((item) => partOf(item, 0));

@@ -8,8 +8,8 @@ import type { Overlap } from './views.ts';
 /**
  * A codec may restore every value of a state and still change its layout: the order of its maps,
  * sets and keys, which references lead to one object, the class of its bytes, what is frozen, and
- * the presence of defaults. Nobody can tell whether a later command will depend on that. So the encoded state is
- * stored with repairs, which give the decoded copy the layout of the original.
+ * the presence of defaults. Nobody can tell whether a later command will depend on that. So the
+ * encoded state is stored with repairs, which give the decoded copy the layout of the original.
  *
  * Snapshots and logs store this format, so it must not change.
  */

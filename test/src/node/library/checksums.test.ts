@@ -73,7 +73,7 @@ describe('with a codec that adds defaults', () => {
     codec: { state },
   };
 
-  /** Only member a loads a snapshot without repairs, like those of 0.6.0, and so only its first item has a size. */
+  /** Only member a loads a snapshot without repairs, as of 0.6.0, so only its item has a size. */
   async function mixed(machine: typeof listing) {
     const cluster = createTestCluster(machine);
     await cluster.member('a').submit(1);

@@ -44,7 +44,7 @@ const states = fc.array(shape, { minLength: 1, maxLength: 8 }).map((shapes) => {
   const made: object[] = [];
   for (const { kind, slots } of shapes) {
     const entries = slots.map(({ name, value }): [string, unknown] => {
-      const { earlier } = Object(value);
+      const earlier = (value as { earlier?: number } | null)?.earlier;
       return [name, earlier === undefined ? value : (made[earlier % made.length] ?? 0)];
     });
     const values = entries.map(([, value]) => value);
@@ -55,7 +55,7 @@ const states = fc.array(shape, { minLength: 1, maxLength: 8 }).map((shapes) => {
       array: () => values,
       map: () => new Map(entries),
       // Sets are paired by the scalars of their members.
-      set: () => new Set(values.filter((x) => Object(x) !== x || 'id' in Object(x))),
+      set: () => new Set(values.filter((x) => typeof x !== 'object' || x === null || 'id' in x)),
       buffer: () => Buffer.from([made.length]),
       bytes: () => Uint8Array.of(made.length),
     };

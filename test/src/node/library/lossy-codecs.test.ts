@@ -23,7 +23,7 @@ function faultOf(state: unknown, copy: unknown, contents?: Codec<unknown>['conte
     apply: (same) => ({ state: same }),
     codec: { state: codec },
   });
-  // This `decode` returns a constant, which cannot be repaired. exact-copy.test.ts tests the repairs.
+  // This `decode` returns a constant, which cannot be repaired. See exact-copy.test.ts.
   const repairs = vi.spyOn(LayoutComparison.prototype, 'round').mockReturnValue(undefined);
   try {
     Array.from(app.save({ state }));
