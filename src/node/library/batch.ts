@@ -1,5 +1,5 @@
 import { read } from '../../core/index.ts';
-import { type Repairs, readRepairs } from './repairs/format.ts';
+import { type Repairs, readRepairs } from './repairs.ts';
 
 /** The commands in one server operation, after a header. */
 export type Batch = readonly [header: Initial | Header, ...commands: readonly unknown[]];

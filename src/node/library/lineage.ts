@@ -4,9 +4,9 @@ import { OptionError } from '../server/contract/options.ts';
 import { cloneJson, frozenCopy, isPlain } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { deepCopy } from './deep-copy.ts';
+import { exactCopy } from './exact-copy.ts';
 import { WriteCheck } from './ignored-writes.ts';
 import type { Box, Codec, Machine } from './machine.ts';
-import { exactCopy } from './repairs/exact-copy.ts';
 import { restored } from './same-state.ts';
 
 const CODECS = ['state', 'command', 'result'] as const;

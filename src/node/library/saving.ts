@@ -6,14 +6,14 @@ import { cloneJson, frozenCopy, jsonCopy } from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import { withFields } from '../server/world/fields.ts';
 import { runAll } from '../server/world/steps.ts';
+import { repaired } from './apply-repairs.ts';
 import { hashesOf } from './codec-checksum.ts';
 import { InvalidValueError, unsavable } from './errors.ts';
+import { exactCopy } from './exact-copy.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
-import { repaired } from './repairs/apply.ts';
-import { exactCopy } from './repairs/exact-copy.ts';
-import { type Repairs, readRepairs } from './repairs/format.ts';
+import { type Repairs, readRepairs } from './repairs.ts';
 import { restored } from './same-state.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { produce } from '../../../../src/core/index.ts';
 import { checksumOf } from '../../../../src/node/library/checksum.ts';
+import { LayoutComparison } from '../../../../src/node/library/find-repairs.ts';
 import { createTestCluster, PROTOCOLS, RejectedError } from '../../../../src/node/library/index.ts';
-import { LayoutComparison } from '../../../../src/node/library/repairs/find.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answerOf, answersOf, NAMES, restart, sum } from './changes.ts';
 

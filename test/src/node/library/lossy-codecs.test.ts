@@ -2,9 +2,9 @@
 import { enableMapSet, freeze, produce } from 'immer';
 import { Map as ImmutableMap, Record as ImmutableRecord, List, OrderedSet } from 'immutable';
 import { describe, expect, it, vi } from 'vitest';
+import { LayoutComparison } from '../../../../src/node/library/find-repairs.ts';
 import { type Codec, createTestCluster, SortedMap } from '../../../../src/node/library/index.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
-import { LayoutComparison } from '../../../../src/node/library/repairs/find.ts';
 import { agree, sampleOf } from '../../../../src/node/server/checksums/track.ts';
 import { runAll } from '../../../../src/node/server/world/steps.ts';
 import { answerOf, answersOf, NAMES, restart } from './changes.ts';

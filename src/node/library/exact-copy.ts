@@ -1,9 +1,9 @@
-import { InvalidValueError } from '../errors.ts';
-import type { Codec } from '../machine.ts';
-import { compared } from '../same-state.ts';
-import { afterRound } from './apply.ts';
-import { LayoutComparison, type Rules } from './find.ts';
-import { type Fix, pathTo, placeAt, type Repairs, type Round } from './format.ts';
+import { afterRound } from './apply-repairs.ts';
+import { InvalidValueError } from './errors.ts';
+import { LayoutComparison, type Rules } from './find-repairs.ts';
+import type { Codec } from './machine.ts';
+import { type Fix, pathTo, placeAt, type Repairs, type Round } from './repairs.ts';
+import { compared } from './same-state.ts';
 
 /** A round can uncover more: the parts of a split object are compared only in the next one. */
 const MAX_ROUNDS = 4;

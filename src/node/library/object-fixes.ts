@@ -1,6 +1,6 @@
 import { types } from 'node:util';
-import { formOf } from '../parts.ts';
-import type { Fix, PrototypeName } from './format.ts';
+import { formOf } from './parts.ts';
+import type { Fix, PrototypeName } from './repairs.ts';
 
 /** Compares one object of a state with its copy, apart from the objects that they contain. */
 

@@ -1,10 +1,10 @@
 import { types } from 'node:util';
-import { asGiven } from '../../../core/assert.ts';
-import { isSortedMap, SortedMap } from '../../server/values/sorted-map.ts';
-import type { Codec } from '../machine.ts';
-import { formOf, isObject } from '../parts.ts';
-import { viewOf } from './format.ts';
+import { asGiven } from '../../core/assert.ts';
+import { isSortedMap, SortedMap } from '../server/values/sorted-map.ts';
+import type { Codec } from './machine.ts';
 import { isRecordOrList } from './object-fixes.ts';
+import { formOf, isObject } from './parts.ts';
+import { viewOf } from './repairs.ts';
 
 /**
  * Changes the objects of a decoded copy. It changes them in place wherever it can, because private

@@ -1,9 +1,9 @@
 import { types } from 'node:util';
-import { asGiven } from '../../../core/assert.ts';
-import { deepCopy } from '../deep-copy.ts';
-import type { Codec } from '../machine.ts';
-import { formOf, isObject } from '../parts.ts';
+import { asGiven } from '../../core/assert.ts';
+import { deepCopy } from './deep-copy.ts';
 import { Editor } from './editor.ts';
+import type { Codec } from './machine.ts';
+import { formOf, isObject } from './parts.ts';
 import {
   CONTENTS,
   type Fix,
@@ -15,7 +15,7 @@ import {
   type Round,
   stepTo,
   viewOf,
-} from './format.ts';
+} from './repairs.ts';
 import { hasBytes, movedInto } from './views.ts';
 
 type Contents = Codec<unknown>['contents'];

@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import { asGiven } from '../../../core/assert.ts';
+import { asGiven } from '../../core/assert.ts';
 
 /** Views that overlap in one buffer see each other's writes, so their copies must overlap too. */
 

@@ -1,8 +1,8 @@
-import { asGiven } from '../../../core/assert.ts';
-import { read } from '../../../core/index.ts';
-import { oneOf, withFields } from '../../server/world/fields.ts';
-import { withKnownValues } from '../known-values.ts';
-import { formOf, isObject } from '../parts.ts';
+import { asGiven } from '../../core/assert.ts';
+import { read } from '../../core/index.ts';
+import { oneOf, withFields } from '../server/world/fields.ts';
+import { withKnownValues } from './known-values.ts';
+import { formOf, isObject } from './parts.ts';
 import type { Overlap } from './views.ts';
 
 /**

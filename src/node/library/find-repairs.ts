@@ -1,10 +1,7 @@
 import { types } from 'node:util';
-import { asGiven } from '../../../core/assert.ts';
-import { isImmutableValue, withKnownValues } from '../known-values.ts';
-import type { Codec } from '../machine.ts';
-import { partnersOf } from '../pairing.ts';
-import { formOf, isObject } from '../parts.ts';
-import { CONTENTS, type Fix, labelOf, type Round, stepTo, viewOf } from './format.ts';
+import { asGiven } from '../../core/assert.ts';
+import { isImmutableValue, withKnownValues } from './known-values.ts';
+import type { Codec } from './machine.ts';
 import {
   areSame,
   fixOfClass,
@@ -13,6 +10,9 @@ import {
   isRecordOrList,
   type Key,
 } from './object-fixes.ts';
+import { partnersOf } from './pairing.ts';
+import { formOf, isObject } from './parts.ts';
+import { CONTENTS, type Fix, labelOf, type Round, stepTo, viewOf } from './repairs.ts';
 import { hasBytes, Views } from './views.ts';
 
 /** Compares the layouts of a state and of a copy that has all of its values. */
