@@ -14,6 +14,8 @@ const VERDICTS = ['intact', 'old', 'recovering', 'diverged'] as const;
 export interface Verdict {
   readonly run: number;
   readonly is: (typeof VERDICTS)[number];
+  /** With `recovering`: the sender's share of `Run.lost`. */
+  readonly lost?: readonly number[];
 }
 
 /** Two servers exchange greetings after either has started, and while either recovers. */
@@ -68,5 +70,5 @@ export const readGreeting: read.Reader<Greeting> = withFields(
     wantsAnswer: flag,
     standings: list(readStanding),
   },
-  { verdict: withFields({ run: index, is: oneOf(VERDICTS) }) },
+  { verdict: withFields({ run: index, is: oneOf(VERDICTS) }, { lost: list(index) }) },
 );

@@ -21,6 +21,11 @@ export interface Run {
    * that as the only voter. `recovered`: it completed its recovery from a rollback.
    */
   readonly outcome?: (typeof OUTCOMES)[number];
+  /**
+   * In a run that has `recovered`: the ids of the runs that the other servers remembered, and that
+   * this history lacks. They started earlier, whatever the clock said.
+   */
+  readonly lost?: readonly number[];
 }
 
 /**
@@ -42,7 +47,10 @@ export type Finding = 'intact' | 'old' | 'recovered' | 'diverged' | 'alone';
 
 /** Validates untrusted data as a history. */
 export const readRuns: read.Reader<readonly Run[]> = read.list(
-  withFields({ id: read.index, from: read.index, time: read.index }, { outcome: oneOf(OUTCOMES) }),
+  withFields(
+    { id: read.index, from: read.index, time: read.index },
+    { outcome: oneOf(OUTCOMES), lost: read.list(read.index) },
+  ),
 );
 
 /** Compares a data directory's history with what is remembered of it. */
@@ -51,12 +59,21 @@ export function examine(runs: readonly Run[], memory: Memory | undefined): Findi
   const common = runs.findLastIndex(({ id }) => memory.runs.includes(id));
   // The copy itself may contain runs that this server has missed or forgotten. They started before
   // the remembered run. If the copy contains that run, no clock is needed to tell what came later.
-  const hasRememberedRun = runs[common]?.id === memory.runs.at(-1);
-  const since = runs
-    .slice(common + 1)
-    .filter((run) => hasRememberedRun || run.time >= memory.time || run === runs.at(-1));
+  const remembered = memory.runs.at(-1);
+  const isLater = (run: Run): boolean =>
+    runs[common]?.id === remembered ||
+    run === runs.at(-1) ||
+    run.lost?.some((id) => id === remembered) === true ||
+    run.time >= memory.time;
+  const since = runs.slice(common + 1).filter(isLater);
   const outcome = since.find((run) => run.outcome !== undefined)?.outcome;
   return outcome === 'committed' ? 'diverged' : (outcome ?? 'old');
+}
+
+/** The ids of the remembered runs that a history lacks. */
+export function lostRuns(runs: readonly Run[], memory: Memory | undefined): readonly number[] {
+  const ids = runs.map(({ id }) => id);
+  return (memory?.runs ?? []).filter((id) => !ids.includes(id));
 }
 
 /**

@@ -3,7 +3,7 @@ import { read } from '../../../core/index.ts';
 import { parsed } from '../../../core/json.ts';
 import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
-import { MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
+import { lostRuns, MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
 
 /** The records with a data directory's own history and its memory of other data directories. */
 
@@ -120,11 +120,11 @@ export class Ledger {
   }
 
   /** Sets the outcome of the current run, unless it has one. */
-  conclude(outcome: NonNullable<Run['outcome']>): void {
+  conclude(outcome: NonNullable<Run['outcome']>, lost: readonly number[] = []): void {
     const { runs } = this.current;
     const last = runs.at(-1);
     if (last !== undefined && last.outcome === undefined)
-      this.update({ runs: runs.with(-1, { ...last, outcome }) });
+      this.update({ runs: runs.with(-1, { ...last, outcome, ...(lost.length > 0 && { lost }) }) });
   }
 
   memoryOf(server: string): Memory | undefined {
@@ -144,7 +144,7 @@ export class Ledger {
       this.peerWrites.delete(name);
     }
     const ids = runs.map(({ id }) => id);
-    const others = (this.peerRuns.get(server)?.runs ?? []).filter((id) => !ids.includes(id));
+    const others = lostRuns(runs, this.memoryOf(server));
     this.peerRuns.set(server, {
       runs: [...others, ...ids].slice(-2 * MAX_RUNS),
       time: runs.at(-1)?.time ?? 0,

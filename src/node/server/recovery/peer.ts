@@ -11,6 +11,8 @@ export class Peer {
   opinion: Verdict['is'] | undefined;
   /** The peer's standing in each group, while this server recovers. */
   answers: readonly Answer[] = [];
+  /** The runs of this server that only the peer remembers, while this server recovers. */
+  lost: readonly number[] = [];
   /** The peer's latest challenge. */
   echo = '';
   /** Whether it has sent an envelope from a run that is not linked. */
@@ -52,6 +54,7 @@ export class Peer {
     }
     this.serial = serial;
     this.opinion = verdict?.run === this.ownRun ? verdict.is : undefined;
+    this.lost = verdict?.lost ?? [];
     this.answers =
       this.opinion === 'recovering'
         ? standings.map((one, group) => answerOf(this.name, one, this.answers[group]))

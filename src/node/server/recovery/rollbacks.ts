@@ -43,7 +43,7 @@ import type { GroupStatus, Settings } from '../contract/server.ts';
 import type { PeerMessage, Send } from '../world/messages.ts';
 import type { Change, World } from '../world/world.ts';
 import { type Greeting, readGreeting, type Verdict } from './greeting.ts';
-import { examine, type Finding } from './history.ts';
+import { examine, type Finding, lostRuns } from './history.ts';
 import { isLedgerRecord, Ledger } from './ledger.ts';
 import { Peer } from './peer.ts';
 import { type Recovery, recoveryOf, type Standing } from './recovery.ts';
@@ -260,12 +260,13 @@ export class Rollbacks {
    * old.
    */
   private judge(from: string, peer: Peer, run: number, { runs, isOld }: Greeting): void {
-    const finding = examine(runs, this.ledger.memoryOf(from));
+    const memory = this.ledger.memoryOf(from);
+    const finding = examine(runs, memory);
     const is = this.verdictOn(from, finding, isOld);
     const mustForget = finding === 'recovered' || (isOld && peer.verdict?.is !== 'recovering');
     if (mustForget) for (const { loop } of this.p.groups) loop.forget(from);
     if (is === 'intact' || is === 'recovering') this.ledger.adopt(from, runs, this.p.others());
-    peer.verdict = { run, is };
+    peer.verdict = { run, is, ...(is === 'recovering' && { lost: lostRuns(runs, memory) }) };
     this.p.wake();
   }
 
@@ -350,7 +351,8 @@ export class Rollbacks {
     this.recoveries = this.isOld ? this.p.groups.map((group, n) => this.recovery(group, n)) : [];
     if (this.recoveries.some(({ isForced }) => isForced)) ledger.conclude('committed');
     if (this.isOld && this.recoveries.every(({ hasCaughtUp }) => hasCaughtUp)) {
-      ledger.conclude('recovered');
+      const lost = [...this.peers.values()].flatMap((peer) => peer.lost);
+      ledger.conclude('recovered', [...new Set(lost)]);
       ledger.update({
         noticedBy: undefined,
         floors: this.recoveries.map(({ limits }) => limits.floor),

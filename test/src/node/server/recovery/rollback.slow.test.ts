@@ -345,6 +345,15 @@ describe('comparing a data directory’s history with a peer’s memory of it', 
     expect(examine([...start, recovered, later], memory)).toBe('recovered');
   });
 
+  it.each([
+    ['the remembered run', 2, 'recovered'],
+    ['only another run', 8, 'diverged'],
+  ])('after the clock was set back, a recovery knew of %s', (_, id, finding) => {
+    const recovered = { id: 3, time: 1, from: 5, outcome: 'recovered', lost: [id] } as const;
+    const later = { id: 4, time: 1, from: 30, outcome: 'committed' } as const;
+    expect(examine([start[0], recovered, later], memory)).toBe(finding);
+  });
+
   it('the data-loss check reports "old", not "diverged", for a server that was restored from a backup and has committed nothing since', () => {
     const unknown = { id: 7, time: 1, from: 5, outcome: 'committed' } as const;
     expect(examine([start[0], unknown, { id: 3, time: 3, from: 30 }], memory)).toBe('old');
