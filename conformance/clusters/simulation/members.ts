@@ -85,7 +85,7 @@ export function librarySubject({
 const MOVE_MS = 500;
 
 export function linesOf(pieces: Iterable<unknown>): readonly string[] {
-  return [...pieces].map((piece) => JSON.stringify(piece));
+  return [...pieces].filter((piece) => piece !== undefined).map((piece) => JSON.stringify(piece));
 }
 
 export class Members implements Workload {

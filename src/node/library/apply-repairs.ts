@@ -3,7 +3,7 @@ import { asGiven } from '../../core/assert.ts';
 import { deepCopy } from './deep-copy.ts';
 import { Editor } from './editor.ts';
 import type { Codec } from './machine.ts';
-import { formOf, isObject } from './parts.ts';
+import { formOf, hasBytes, isObject } from './parts.ts';
 import {
   CONTENTS,
   type Fix,
@@ -16,7 +16,7 @@ import {
   stepTo,
   viewOf,
 } from './repairs.ts';
-import { hasBytes, movedInto } from './views.ts';
+import { movedInto } from './views.ts';
 
 type Contents = Codec<unknown>['contents'];
 
@@ -41,12 +41,13 @@ function partsOf(x: object): ReadonlyMap<string, Part> {
   const parts = new Map<string, Part>();
   for (const [n, item] of items(view).entries()) {
     if (kind === 'list') {
-      if (isObject(item)) parts.set(stepTo.value(n), [item, atKey(n)]);
+      if (isObject(item) || item === 0) parts.set(stepTo.value(n), [item, atKey(n)]);
       continue;
     }
     const [key, value] = kind === 'map' ? asGiven<unknown[]>(item) : [item];
     if (isObject(key)) parts.set(stepTo.key(n), [key]);
-    if (isObject(value)) parts.set(stepTo.value(labelOf(key, n)), [value, inMap(key)]);
+    if (isObject(value) || value === 0)
+      parts.set(stepTo.value(labelOf(key, n)), [value, inMap(key)]);
   }
   for (const key of keys(view))
     parts.set(stepTo.property(key), [Reflect.get(view, key), atKey(key)]);
@@ -97,8 +98,21 @@ function positionsOf(labels: readonly string[], x: object): readonly number[] {
   return labels.flatMap((label) => positions.get(label) ?? []);
 }
 
+function negate(x: object, steps: readonly string[], editor: Editor): void {
+  // The properties of a view may be unknown to its object.
+  if (viewOf(x) !== x && !types.isMap(x)) return;
+  const parts = partsOf(x);
+  editor.edit(x, (target) => {
+    for (const step of steps) {
+      const [value, put] = parts.get(step) ?? [];
+      if (value === 0) put?.(target, -value);
+    }
+  });
+}
+
 function change(x: object, fix: Fix, editor: Editor, blocks: Map<number, ArrayBuffer>): void {
-  const { items, isThawed, lastIndex, overlap } = fix;
+  const { items, isThawed, lastIndex, negated, overlap } = fix;
+  if (negated !== undefined) negate(x, negated, editor);
   if (items !== undefined) editor.reorder(x, positionsOf(items, x));
   if (isThawed === true) editor.thaw(x);
   if (fix.absent ?? fix.unset ?? fix.keys ?? fix.prototype)

@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { asGiven } from '../../core/assert.ts';
-import { formOf, isObject } from './parts.ts';
+import { formOf, hasBytes, isObject } from './parts.ts';
 
 /**
  * Copies a value that its codec cannot copy. Unlike `structuredClone`, it keeps the classes.
@@ -11,9 +11,9 @@ export function deepCopy<T>(x: T, copies: Map<object, object> = new Map()): T {
   if (!isObject(x)) return x;
   const known = copies.get(x);
   if (known !== undefined) return asGiven(known);
-  const { kind, hidden } = formOf(x);
+  const { hidden } = formOf(x);
   if (hidden !== undefined) throw new TypeError(`a part of the state ${hidden}`);
-  const copy = kind === 'object' ? {} : emptyCopy(x);
+  const copy = emptyCopy(x);
   if (copy === undefined) return x;
   copies.set(x, Object.setPrototypeOf(copy, Object.getPrototypeOf(x)));
   if (types.isMap(x) && types.isMap(copy))
@@ -36,10 +36,10 @@ export function deepCopy<T>(x: T, copies: Map<object, object> = new Map()): T {
 }
 
 /** Returns `undefined` for a persistent collection or a URL, which the copy shares. */
-function emptyCopy(x: object): object | undefined {
-  if (Array.isArray(x)) return [];
+export function emptyCopy(x: object): object | undefined {
+  if (formOf(x).kind === 'object') return {};
+  if (Array.isArray(x)) return new Array(x.length);
   if (types.isMap(x)) return new Map();
   if (types.isSet(x)) return new Set();
-  const hasBytes = ArrayBuffer.isView(x) || types.isAnyArrayBuffer(x);
-  return hasBytes || types.isDate(x) || types.isRegExp(x) ? structuredClone(x) : undefined;
+  return hasBytes(x) || types.isDate(x) || types.isRegExp(x) ? structuredClone(x) : undefined;
 }

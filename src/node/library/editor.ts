@@ -1,6 +1,7 @@
 import { types } from 'node:util';
 import { asGiven } from '../../core/assert.ts';
 import { isSortedMap, SortedMap } from '../server/values/sorted-map.ts';
+import { emptyCopy } from './deep-copy.ts';
 import type { Codec } from './machine.ts';
 import { isRecordOrList } from './object-fixes.ts';
 import { formOf, isObject } from './parts.ts';
@@ -28,14 +29,8 @@ function refill(x: object, items: readonly unknown[]): void {
   }
 }
 
-function emptyLike(x: object): object {
-  if (types.isMap(x)) return new Map();
-  if (types.isSet(x)) return new Set();
-  return Array.isArray(x) ? new Array(x.length) : {};
-}
-
 function thawed(x: object): object {
-  const copy = Object.setPrototypeOf(emptyLike(x), Object.getPrototypeOf(x));
+  const copy = Object.setPrototypeOf(emptyCopy(x) ?? {}, Object.getPrototypeOf(x));
   refill(copy, storedItems(x));
   for (const key of Reflect.ownKeys(x)) {
     const { enumerable = true, value } = Object.getOwnPropertyDescriptor(x, key) ?? {};
@@ -106,9 +101,9 @@ export class Editor {
 
   /** @param positions the present position of each item of a map or a set, in their new order */
   reorder(x: object, positions: readonly number[]): void {
-    const items = storedItems(x);
+    const items = itemsOf(x);
     const order = new Set([...positions.filter((n) => n < items.length), ...items.keys()]);
-    refill(
+    this.setItems(
       x,
       Array.from(order, (n) => items[n]),
     );
@@ -147,15 +142,20 @@ export class Editor {
     return { x, parts, standIn: isObject(standIn) ? standIn : undefined, next: 0 };
   }
 
+  private setItems(x: object, items: readonly unknown[]): void {
+    if (isSortedMap(x)) this.replace(x, new SortedMap(asGiven<[string, unknown][]>(items)));
+    else if (formOf(x).isPersistent === true)
+      this.replace(x, asGiven<Persistent>(x).clear().merge(items));
+    else if (items.length > 0) refill(x, items);
+  }
+
   private replaceIn(x: object): void {
-    const { kind, isPersistent } = formOf(x);
+    const { kind } = formOf(x);
     const current = (part: unknown): unknown => this.current(part);
     const items = itemsOf(x).map((item) =>
       kind === 'map' ? asGiven<unknown[]>(item).map(current) : current(item),
     );
-    if (isSortedMap(x)) this.replace(x, new SortedMap(asGiven<[string, unknown][]>(items)));
-    else if (isPersistent === true) this.replace(x, asGiven<Persistent>(x).clear().merge(items));
-    else if (items.length > 0) refill(x, items);
+    this.setItems(x, items);
     const keys = keysOf(x).filter((key) => this.replacements.has(valueAt(x, key)));
     if (keys.length > 0)
       this.edit(x, (target) => {

@@ -14,12 +14,14 @@ const MAX_ROUNDS = 4;
  */
 const MAX_DECODED_TWICE = 10_000;
 
-export interface ExactCopy<S> {
+interface Copy<S> {
   readonly copy: S;
   /** They turn the output of `decode` into `copy`. */
   readonly repairs: Repairs;
   /** See `Comparison.isChanged`. It describes the output of `decode`. */
   readonly isChanged: boolean;
+  /** The differences that remain in spite of the repairs. */
+  readonly remaining?: Round;
 }
 
 function problemOf(round: Round, fix: Fix, root: string): string {
@@ -44,19 +46,19 @@ function unrepaired(round: Round, root: string): InvalidValueError {
 }
 
 /**
- * Decodes a state, and repairs the copy until it has the state's layout.
+ * Decodes a state, and repairs the copy's layout as far as that is possible.
  * @param data returns the output of `encode`, as a new value each time
  * @param root the state's name in error paths
  * @param keepsDefaults whether the copy keeps the properties that `decode` has added
- * @throws InvalidValueError if the copy lacks a part of the state, or cannot be repaired
+ * @throws InvalidValueError if the copy lacks a part of the state
  */
-export function exactCopy<S>(
+export function bestCopy<S>(
   state: S,
   codec: Codec<S>,
   data: () => unknown,
   root: string,
-  keepsDefaults: boolean = false,
-): ExactCopy<S> {
+  keepsDefaults: boolean,
+): Copy<S> {
   const { contents } = codec;
   const check = (copy: S): { readonly rules: Rules; readonly isChanged: boolean } => {
     const { fault, isChanged, pairsByPosition } = compared(state, copy, contents, root);
@@ -75,8 +77,22 @@ export function exactCopy<S>(
     const isLenient = repairs.length > 0;
     const round = new LayoutComparison(state, copy, { ...rules, foreign, isLenient }).round();
     if (round === undefined) return { copy, repairs, isChanged };
-    if (repairs.push(round) > MAX_ROUNDS) throw unrepaired(round, root);
+    if (repairs.length === MAX_ROUNDS) return { copy, repairs, isChanged, remaining: round };
+    repairs.push(round);
     copy = afterRound(copy, round, contents);
     ({ rules } = check(copy));
   }
+}
+
+/** Like `bestCopy`. @throws InvalidValueError also if the layout cannot be repaired */
+export function exactCopy<S>(
+  state: S,
+  codec: Codec<S>,
+  data: () => unknown,
+  root: string,
+  keepsDefaults: boolean = false,
+): Copy<S> {
+  const best = bestCopy(state, codec, data, root, keepsDefaults);
+  if (best.remaining !== undefined) throw unrepaired(best.remaining, root);
+  return best;
 }

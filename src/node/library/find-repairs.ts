@@ -11,9 +11,9 @@ import {
   type Key,
 } from './object-fixes.ts';
 import { partnersOf } from './pairing.ts';
-import { formOf, isObject } from './parts.ts';
-import { CONTENTS, type Fix, labelOf, type Round, stepTo, viewOf } from './repairs.ts';
-import { hasBytes, Views } from './views.ts';
+import { formOf, hasBytes, isObject } from './parts.ts';
+import { CONTENTS, type Fix, keysIn, labelOf, type Round, stepTo, viewOf } from './repairs.ts';
+import { Views } from './views.ts';
 
 /** Compares the layouts of a state and of a copy that has all of its values. */
 
@@ -27,7 +27,9 @@ export interface Rules {
   readonly foreign?: ReadonlyMap<object, unknown>;
   /**
    * Whether private data may differ as the values of JSON do: in the identity of frozen objects,
-   * and in properties that are `undefined`. Neither can lose a write.
+   * and in properties that are `undefined`. Neither can lose a write. The sign of a zero and the
+   * order of an unordered collection of Immutable.js may then differ too, because their owners may
+   * refuse the repair.
    */
   readonly isLenient?: boolean;
 }
@@ -42,6 +44,8 @@ function stepOf(link: Link): string {
   return typeof link === 'number' ? stepTo.value(link) : stepTo.property(link);
 }
 
+const valueIn = (entry: unknown): unknown => asGiven<unknown[] | undefined>(entry)?.[1];
+
 /** Visits each reference to an object, in both states at once. The visits are numbered. */
 export class LayoutComparison {
   private readonly rules: Rules;
@@ -51,6 +55,8 @@ export class LayoutComparison {
   private readonly links: Link[] = [];
   /** The visits of objects with private fields, and those below them. */
   private readonly inPrivate: Set<number> = new Set();
+  /** For each visit, the steps to its zeros with the wrong sign. */
+  private readonly negated: Map<number, string[]> = new Map();
   private readonly views: Views = new Views();
   private readonly fixes: Map<number, Fix> = new Map();
   /** For each object of the state, the visit whose object of the copy stays. */
@@ -65,6 +71,7 @@ export class LayoutComparison {
     for (let n = 0; n < this.ours.length; n++) hasSharing = !this.visit(n) || hasSharing;
     if (hasSharing) this.compareSharing();
     for (const [n, overlap] of this.views.lostOverlaps()) this.fix(n, { overlap });
+    for (const [n, negated] of this.negated) this.fix(n, { negated });
   }
 
   get isEqual(): boolean {
@@ -108,12 +115,19 @@ export class LayoutComparison {
   }
 
   private add(ours: unknown, theirs: unknown, parent: number, link: Link): void {
+    if (ours === 0 && !Object.is(ours, theirs)) this.negate(parent, link);
     if (!isObject(ours) || !isObject(theirs)) return;
     if (this.inPrivate.has(parent)) this.inPrivate.add(this.ours.length);
     this.ours.push(ours);
     this.theirs.push(theirs);
     this.parents.push(parent);
     this.links.push(link);
+  }
+
+  private negate(n: number, link: Link): void {
+    if (n < 0 || this.rules.isLenient === true) return;
+    const steps = this.negated.get(n) ?? [];
+    if (steps.push(stepOf(link)) === 1) this.negated.set(n, steps);
   }
 
   private pairAt(n: number): readonly [ours: object, theirs: object] {
@@ -184,7 +198,7 @@ export class LayoutComparison {
     for (const key of names) {
       const value: unknown = Reflect.get(ours, key);
       hasUndefined ||= value === undefined;
-      if (isObject(value)) this.add(value, Reflect.get(theirs, key), n, key);
+      if (isObject(value) || value === 0) this.add(value, Reflect.get(theirs, key), n, key);
     }
     return kind !== 'list' && (hasUndefined || !areSame(names, keys(theirs)));
   }
@@ -204,23 +218,21 @@ export class LayoutComparison {
 
   private compareItems(n: number, a: object, b: object): void {
     const { kind, items, isPersistent } = formOf(a);
-    const ours = items(a);
-    const theirs = items(b);
-    const partOf = (item: unknown, part: 0 | 1): unknown =>
-      kind === 'map' ? asGiven<unknown[]>(item)[part] : item;
-    const keys = theirs.map((item) => partOf(item, 0));
-    const ourKeys = ours.map((item) => partOf(item, 0));
+    const ourKeys = keysIn(a);
+    const keys = keysIn(b);
     const { contents, pairsByPosition } = this.rules;
     const partners = partnersOf(ourKeys, keys, withKnownValues(contents), pairsByPosition);
+    const ours = kind === 'map' ? items(a) : [];
+    const theirs = kind === 'map' ? items(b) : [];
     for (const [index, key] of ourKeys.entries()) {
       const at = partners?.[index] ?? index;
       if (isObject(key)) this.add(key, keys[at], n, { step: stepTo.key(at) });
-      const value = kind === 'map' ? partOf(ours[index], 1) : undefined;
-      if (isObject(value))
-        this.add(value, partOf(theirs[at], 1), n, { step: stepTo.value(labelOf(keys[at], at)) });
+      const value = valueIn(ours[index]);
+      if (isObject(value) || value === 0)
+        this.add(value, valueIn(theirs[at]), n, { step: stepTo.value(labelOf(keys[at], at)) });
     }
-    // Immutable.js leaves the order of its maps and sets undefined.
-    if (isPersistent !== true && partners?.some((at, index) => at !== index))
+    const mayDiffer = isPersistent === true && this.rules.isLenient === true;
+    if (!mayDiffer && partners?.some((at, index) => at !== index))
       this.fix(n, { items: partners.map((at = 0) => labelOf(keys[at], at)) });
   }
 

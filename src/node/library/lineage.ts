@@ -127,12 +127,11 @@ export class Lineage<S, C> {
   copied(box: Box<S>, keepsLayout: boolean): Box<S> | undefined {
     const codec = this.at(box.version).codec?.state;
     if (codec === undefined) return box;
-    const data = (): unknown => cloneJson(codec.encode(box.state));
     try {
-      const state = keepsLayout
-        ? exactCopy(box.state, codec, data, 'state', true).copy
-        : restored(box.state, codec, 'state');
-      return { ...box, state };
+      if (!keepsLayout) return { ...box, state: restored(box.state, codec, 'state') };
+      const data = codec.encode(box.state);
+      const { copy } = exactCopy(box.state, codec, () => cloneJson(data), 'state', true);
+      return { ...box, state: copy };
     } catch {
       return undefined;
     }

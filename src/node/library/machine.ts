@@ -34,8 +34,9 @@ import { kindOf } from './schedule.ts';
  *   compared, and count as lost. Use ordinary properties and methods, or give the codec a function
  *   `contents`, such as `(x) => (x instanceof Queue ? x.toArray() : undefined)`.
  *
- * A snapshot repairs the order, the defaults, the shared objects, the buffers, the freezing and the
- * `lastIndex` of its copy. `apply` must not depend on any other difference that these rules allow.
+ * A snapshot repairs the order, the defaults, the shared objects, the buffers, the freezing, the
+ * signs of zeros and the `lastIndex` of its copy. `apply` must not depend on any other difference
+ * that these rules allow.
  */
 export interface Codec<T> {
   encode(value: T): unknown;

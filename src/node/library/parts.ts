@@ -49,12 +49,18 @@ function keysOfDate(x: object): readonly (string | symbol)[] {
   return x.constructor === Date ? Object.keys(x) : ownKeys(x);
 }
 
-function bytesOf(x: object): readonly unknown[] {
-  const bytes = ArrayBuffer.isView(x)
-    ? Buffer.from(x.buffer, x.byteOffset, x.byteLength)
-    : Buffer.from(asGiven<ArrayBuffer>(x));
-  return [bytes.toString('latin1')];
+export type Bytes = ArrayBufferView | ArrayBufferLike;
+
+export function hasBytes(x: object): x is Bytes {
+  return ArrayBuffer.isView(x) || types.isAnyArrayBuffer(x);
 }
+
+/** The result shares its memory with the argument. */
+export function bytesOf(x: Bytes): Buffer {
+  return ArrayBuffer.isView(x) ? Buffer.from(x.buffer, x.byteOffset, x.byteLength) : Buffer.from(x);
+}
+
+const bytesAsText = (x: object): readonly unknown[] => [bytesOf(asGiven(x)).toString('latin1')];
 
 const PLAIN: Form = { kind: 'object', items: none, keys: ownKeys };
 const ARRAY: Form = { kind: 'list', items: asGiven, keys: keysOfArray };
@@ -80,8 +86,7 @@ function builtInForm(x: object): Form | undefined {
   if (types.isSet(x)) return { kind: 'set', items: iterated, keys: ownKeys };
   if (types.isDate(x)) return { kind: 'list', items: timeOf, keys: keysOfDate };
   if (types.isRegExp(x)) return { kind: 'list', items: (text) => [String(text)], keys: ownKeys };
-  if (ArrayBuffer.isView(x) || types.isAnyArrayBuffer(x))
-    return { kind: 'list', items: bytesOf, keys: none };
+  if (hasBytes(x)) return { kind: 'list', items: bytesAsText, keys: none };
   return undefined;
 }
 

@@ -10,6 +10,7 @@ import {
 } from '../server/values/json.ts';
 import { isSortedMap, mapOf } from '../server/values/sorted-map.ts';
 import { TreeBuilder } from '../server/values/sorted-tree.ts';
+import { RepeatMerger, type Repeats } from './shared-objects.ts';
 
 /**
  * Splits JSON data of any shape into pieces, and joins the pieces again. The data becomes a flat
@@ -188,6 +189,7 @@ const SHORT_LIST = 17;
 /** Joins the pieces of `split`, which are untrusted data. */
 export class Joiner implements Loader<unknown> {
   private readonly freezes: boolean;
+  private readonly merger: RepeatMerger | undefined;
   private readonly open: Open[] = [];
   private data: unknown;
   /** The parts of an unfinished string. */
@@ -195,8 +197,9 @@ export class Joiner implements Loader<unknown> {
   private isPartNext = false;
 
   /** @param freezes whether the data is frozen, like the result of `frozenCopy` */
-  constructor(freezes: boolean) {
+  constructor(freezes: boolean, repeats?: Repeats) {
     this.freezes = freezes;
+    this.merger = repeats && new RepeatMerger(repeats);
   }
 
   add(piece: unknown): boolean {
@@ -243,6 +246,7 @@ export class Joiner implements Loader<unknown> {
         deepest: 0,
       });
     else return false;
+    this.merger?.begin();
     return this.open.length <= MAX_DEPTH;
   }
 
@@ -251,10 +255,14 @@ export class Joiner implements Loader<unknown> {
     if (ended === undefined || ended.key !== undefined) return false;
     const { target, keys, deepest } = ended;
     if (target instanceof TreeBuilder)
-      return this.value(mapOf(target.finish(), target.size), deepest + 1);
+      return this.container(mapOf(target.finish(), target.size), deepest + 1);
     const whole = Array.isArray(target) && target.length < SHORT_LIST ? target.slice() : target;
     if (this.freezes) freezeJson(whole, deepest + 1, keys);
-    return this.value(whole, deepest + 1);
+    return this.container(whole, deepest + 1);
+  }
+
+  private container(x: object, depth: number): boolean {
+    return this.value(this.merger?.end(x) ?? x, depth);
   }
 
   private value(x: unknown, depth: number): boolean {

@@ -7,9 +7,10 @@ import type { Overlap } from './views.ts';
 
 /**
  * A codec may restore every value of a state and still change its layout: the order of its maps,
- * sets and keys, which references lead to one object, the class of its bytes, what is frozen, and
- * the presence of defaults. Nobody can tell whether a later command will depend on that. So the
- * encoded state is stored with repairs, which give the decoded copy the layout of the original.
+ * sets and keys, which references lead to one object, the class of its bytes, what is frozen, the
+ * presence of defaults, and the sign of a zero. Nobody can tell whether a later command will depend
+ * on that. So the encoded state is stored with repairs, which give the decoded copy the layout of
+ * the original.
  *
  * Snapshots and logs store this format, so it must not change.
  */
@@ -43,6 +44,8 @@ export interface Fix {
   readonly overlap?: Overlap;
   /** The position of a regular expression. */
   readonly lastIndex?: number;
+  /** The steps to the zeros whose sign is wrong, because JSON has no -0. */
+  readonly negated?: readonly string[];
 }
 
 /**
@@ -84,6 +87,7 @@ const readFix = withFields(
     absent: texts,
     unset: texts,
     keys: texts,
+    negated: texts,
     prototype: oneOf(asGiven<PrototypeName[]>(Object.keys(PROTOTYPES))),
   },
 );

@@ -9,16 +9,17 @@ import { runAll } from '../server/world/steps.ts';
 import { repaired } from './apply-repairs.ts';
 import { hashesOf } from './codec-checksum.ts';
 import { InvalidValueError, unsavable } from './errors.ts';
-import { exactCopy } from './exact-copy.ts';
+import { bestCopy, exactCopy } from './exact-copy.ts';
 import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
 import { type Repairs, readRepairs } from './repairs.ts';
 import { restored } from './same-state.ts';
+import { type Repeats, repeatsIn } from './shared-objects.ts';
 
 /**
  * Saves a state as pieces, and loads it again. From version 2 of a state machine on, or if the
- * state needs repairs, the first piece is `{ version, floor?, repairs? }`.
+ * state has repairs or repeats, the first piece is `{ version, floor?, repairs?, repeats? }`.
  */
 
 /**
@@ -74,10 +75,11 @@ export function initialText<S>(initial: S, codec: Codec<S> | undefined): string 
  * program may rely from its first command on.
  */
 export function initialRepairs<S>(initial: S, codec: Codec<S> | undefined, text: string): Repairs {
+  // All servers start from the same copy before any command, so no write depends on the repairs.
   try {
-    return codec ? exactCopy(initial, codec, () => parsed(text), 'initial', true).repairs : [];
+    return codec ? bestCopy(initial, codec, () => parsed(text), 'initial', true).repairs : [];
   } catch {
-    // All servers start from the same copy before any command, so no write depends on the repairs.
+    // A repair can break an object, or `deepCopy` can refuse to split one.
     return [];
   }
 }
@@ -132,7 +134,7 @@ function savedWith<S, C>(
 }
 
 /**
- * Saves the state as it is when the first piece is taken.
+ * Saves the state as it is when the first piece is taken. See `Application.save` for pauses.
  * @param see gets a state with a codec as the pieces restore it
  * @throws InvalidValueError instead of the first piece, if the pieces would not restore the state
  */
@@ -147,12 +149,14 @@ export function* saved<S, C>(
       ? { pieces: split(state, 'state'), repairs: [] }
       : savedWith(state, codec, lineage, see);
   const first = pieces.next().value;
+  const repeats = codec === undefined ? yield* repeatsIn(state) : [];
   const head = {
     version,
     ...(floor !== undefined && { floor }),
     ...(repairs.length > 0 && { repairs }),
+    ...(repeats.length > 0 && { repeats }),
   };
-  if (version > 1 || repairs.length > 0) yield head;
+  if (version > 1 || repairs.length + repeats.length > 0) yield head;
   yield first;
   return yield* pieces;
 }
@@ -183,8 +187,8 @@ export function* exported<S, C>(
   return checksumsOfLoaded(copy, lineage)[0];
 }
 
-function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {
-  const joiner = new Joiner(codec === undefined);
+function stateLoader<S>(codec: Codec<S> | undefined, repeats?: Repeats): Loader<Box<S>> {
+  const joiner = new Joiner(codec === undefined, repeats);
   // Older snapshots contain one JSON string, cut into pieces.
   const texts: string[] = [];
   let count = 0;
@@ -203,7 +207,10 @@ function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {
   };
 }
 
-const readHead = withFields({ version: read.index }, { floor: read.index, repairs: readRepairs });
+const readHead = withFields(
+  { version: read.index },
+  { floor: read.index, repairs: readRepairs, repeats: read.list(read.index) },
+);
 
 /** @param init the state of a snapshot without pieces */
 export function loaderOf<S, C>(init: Box<S>, lineage: Lineage<S, C>): Loader<Box<S>> {
@@ -213,13 +220,13 @@ export function loaderOf<S, C>(init: Box<S>, lineage: Lineage<S, C>): Loader<Box
     add: (piece) => {
       if (loader !== undefined) return loader.add(piece);
       head = readHead(piece);
-      loader = stateLoader(lineage.at(head?.version).codec?.state);
+      loader = stateLoader(lineage.at(head?.version).codec?.state, head?.repeats);
       return head !== undefined || loader.add(piece);
     },
     finish: () => {
       const box = loader === undefined ? init : loader.finish();
       if (box === undefined || head === undefined) return box;
-      const { repairs, ...versions } = head;
+      const { repairs, repeats: _, ...versions } = head;
       return withRepairs({ ...box, ...versions }, repairs, lineage.at(head.version).codec?.state);
     },
   };

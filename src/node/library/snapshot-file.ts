@@ -41,7 +41,8 @@ export function snapshotLines(
   function* lines(): Generator<Buffer> {
     yield line({ format: FORMAT, version: VERSION, cluster, time });
     let piece = first;
-    for (; piece.done !== true; piece = source.next()) yield line(piece.value);
+    for (; piece.done !== true; piece = source.next())
+      yield piece.value === undefined ? Buffer.alloc(0) : line(piece.value);
     yield line({ sha256: hash.copy().digest('hex'), digest: piece.value });
   }
   return lines();

@@ -1,25 +1,14 @@
 import { types } from 'node:util';
 import { asGiven } from '../../core/assert.ts';
+import { type Bytes, bytesOf } from './parts.ts';
 
 /** Views that overlap in one buffer see each other's writes, so their copies must overlap too. */
-
-type Bytes = ArrayBufferView | ArrayBufferLike;
 
 /** The place of a view, or of a whole buffer, in a block of bytes that it shares with others. */
 export interface Overlap {
   readonly block: number;
   readonly size: number;
   readonly offset: number;
-}
-
-export function hasBytes(x: object): x is Bytes {
-  return ArrayBuffer.isView(x) || types.isAnyArrayBuffer(x);
-}
-
-function bytesOf(x: Bytes): Uint8Array {
-  return ArrayBuffer.isView(x)
-    ? new Uint8Array(x.buffer, x.byteOffset, x.byteLength)
-    : new Uint8Array(x);
 }
 
 interface Pair {

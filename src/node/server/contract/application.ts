@@ -32,8 +32,8 @@ export interface Application<V, O, R> {
   decodeResponse(x: unknown): R | undefined;
   /**
    * Serializes the state for a snapshot, as pieces of JSON data. The server takes one piece per
-   * turn, so a large state does not block it. If it throws, the server keeps all commands, reports
-   * the error, and tries again later.
+   * turn, so a large state does not block it. `undefined` is no piece, but a pause that only ends
+   * the turn. If it throws, the server keeps all commands, reports the error, and tries again later.
    */
   save(value: V): Iterable<unknown>;
   /**

@@ -66,9 +66,9 @@ export interface Live {
   count(): number;
   size(): number;
   /** Serializes this version of the state lazily. */
-  lines(): Iterable<string>;
+  lines(): Iterable<string | undefined>;
   /** Serializes the state before the first command. */
-  initialLines(): Iterable<string>;
+  initialLines(): Iterable<string | undefined>;
   /** Is called when saving the state at a position has failed, and once it works again. */
   report(failure: Failure | undefined): void;
 }
@@ -80,7 +80,7 @@ export interface Failure {
 }
 
 /** Lets the writer catch an exception of `lines` itself, too. */
-function* lazily(lines: () => Iterable<string>): Generator<string> {
+function* lazily<T>(lines: () => Iterable<T>): Generator<T> {
   yield* lines();
 }
 

@@ -72,7 +72,7 @@ export class ChunkWriter {
   /** Set if the source has thrown. The writer then never finishes. */
   failure: Error | undefined;
   private readonly p: WriterParts;
-  private readonly source: Iterator<string>;
+  private readonly source: Iterator<string | undefined>;
   private readonly prefersSpeed: () => boolean;
   /** In the order of the lines. A chunk that is still being written is `undefined`. */
   private readonly all: (Written | undefined)[] = [];
@@ -87,9 +87,14 @@ export class ChunkWriter {
   /**
    * Takes the first lines at once, because an application may rely on the state not changing before
    * that.
+   * @param source gives `undefined` after a step's worth of work without a line
    * @param prefersSpeed is asked for each chunk. See `ChunkStore.compress`.
    */
-  constructor(p: WriterParts, source: Iterator<string>, prefersSpeed: () => boolean = () => false) {
+  constructor(
+    p: WriterParts,
+    source: Iterator<string | undefined>,
+    prefersSpeed: () => boolean = () => false,
+  ) {
     [this.p, this.source, this.prefersSpeed] = [p, source, prefersSpeed];
     this.step();
   }
@@ -124,7 +129,7 @@ export class ChunkWriter {
 
   /** Takes the next line, and returns its length. */
   private take(): number {
-    let next: IteratorResult<string>;
+    let next: IteratorResult<string | undefined>;
     try {
       next = this.source.next();
     } catch (error) {
@@ -138,6 +143,7 @@ export class ChunkWriter {
       if (this.text.lines > 0) this.write();
       return 0;
     }
+    if (next.value === undefined) return LEAST_STEP;
     this.text.add(next.value);
     if (this.text.length + 1 >= this.p.chunkLength) this.write();
     if (this.writing >= MAX_WRITING) this.state = 'waiting';

@@ -52,9 +52,12 @@ function headOf<V, R>(
   return JSON.stringify({ count, time, sessions, pieces });
 }
 
+/** The lines of a base. `undefined` is a pause of `Application.save`. */
+type Lines = Generator<string | undefined, undefined>;
+
 /** Serializes the application's state lazily, one piece at a time. */
-function* serialized(pieces: Iterable<unknown>): Generator<string, undefined> {
-  for (const piece of pieces) yield pieceText(piece);
+function* serialized(pieces: Iterable<unknown>): Lines {
+  for (const piece of pieces) yield piece === undefined ? undefined : pieceText(piece);
   return undefined;
 }
 
@@ -99,7 +102,7 @@ export function splitSnapshot(texts: readonly string[]):
 
 /** Serializes a state machine as a head and its pieces. */
 export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): readonly string[] {
-  const pieces = [...serialized(app.save(at.machine.value))];
+  const pieces = [...serialized(app.save(at.machine.value))].filter((text) => text !== undefined);
   return [headOf(at, pieces.length), ...pieces];
 }
 
@@ -108,14 +111,11 @@ export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): 
  * the first piece. Only the application's iterator refers to the state, so it can free the parts
  * that it has saved.
  */
-export function linesOf<V, O, R>(
-  app: Application<V, O, R>,
-  at: Counted<V, R>,
-): Generator<string, undefined> {
+export function linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Lines {
   return headed(headOf(at, 0), serialized(app.save(at.machine.value)));
 }
 
-function* headed(head: string, pieces: Generator<string, undefined>): Generator<string, undefined> {
+function* headed(head: string, pieces: Lines): Lines {
   const first = pieces.next().value;
   yield head;
   if (first !== undefined) yield first;

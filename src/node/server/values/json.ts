@@ -97,21 +97,36 @@ class Adopter {
   }
 }
 
+const DEPTHS = MAX_DEPTH + 1;
+
 /**
  * Marks a frozen copy with its depth. A new state shares most objects with the previous one, and
  * marked objects are not copied again. The mark is a private field, which users cannot see, because
  * a WeakMap with millions of keys stalls the process.
  */
-class Mark extends Adopter {
-  readonly #depth: number;
+export class Mark extends Adopter {
+  /** The depth and the number share a field, so that the number needs no memory. */
+  #bits: number;
 
   constructor(x: object, depth: number) {
     super(x);
-    this.#depth = depth;
+    this.#bits = depth;
   }
 
   static depthOf(x: object): number | undefined {
-    return #depth in x ? x.#depth : undefined;
+    return #bits in x ? x.#bits % DEPTHS : undefined;
+  }
+
+  /** The number that `setNumber` has stored, or 0. */
+  static numberOf(x: object): number | undefined {
+    return #bits in x ? Math.floor(x.#bits / DEPTHS) : undefined;
+  }
+
+  /** Returns false if the object has no mark. Freezing does not protect a private field. */
+  static setNumber(x: object, number: number): boolean {
+    if (!(#bits in x)) return false;
+    x.#bits = number * DEPTHS + (x.#bits % DEPTHS);
+    return true;
   }
 }
 

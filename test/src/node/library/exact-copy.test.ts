@@ -297,3 +297,58 @@ it('a snapshot has no repairs if its codec changes nothing', () => {
   const { app } = prepare({ initial: 0, apply: () => ({ state: 0 }), codec: { state: json } });
   expect([...app.save({ state: [{ id: 1 }] as never })]).toEqual([[[0], [1], 'id', 1, [], []]]);
 });
+
+it('restores -0 in objects, lists, maps and frozen objects', () => {
+  const state = { a: -0, b: 0, list: [0, -0], map: new Map([['k', -0]]), cold: { x: -0 } };
+  const copy = reloaded(state, {
+    encode: (s) => ({ ...s, map: [...s.map] }),
+    decode: (d: typeof state) => ({ ...d, map: new Map(d.map), cold: Object.freeze(d.cold) }),
+  });
+  expect(copy).toEqual(state);
+});
+
+it('keeps taking snapshots of a -0 that cannot be restored', () => {
+  const copy = reloaded(Immutable.Map({ k: -0 }), {
+    encode: (map) => map.toObject(),
+    decode: (data: { k: number }) => Immutable.Map(data),
+  });
+  expect(copy.get('k')).toBe(0);
+});
+
+it('restores the order of a small Map and Set of Immutable.js', () => {
+  const state = {
+    map: Immutable.Map<string, number>().set('9', 1).set('2', 2),
+    set: Immutable.Set(['z', 'a']),
+  };
+  const copy = reloaded(state, {
+    encode: ({ map, set }) => [map.toObject(), set.toArray().sort()],
+    decode: ([map, set]: [Record<string, number>, string[]]) => ({
+      map: Immutable.Map(map),
+      set: Immutable.Set(set),
+    }),
+  });
+  expect([...copy.map.keys(), ...copy.set]).toEqual(['9', '2', 'z', 'a']);
+});
+
+it('repairs the rest of an initial state if one repair is impossible', () => {
+  class Pair {
+    #left: object;
+    #right: object;
+    constructor(left: object, right: object) {
+      [this.#left, this.#right] = [left, right];
+    }
+    parts() {
+      return [this.#left, this.#right];
+    }
+  }
+  const shared = {};
+  const initial = { pair: new Pair(shared, shared), names: new Set(['z', 'a']) };
+  const state: Codec<typeof initial> = {
+    encode: ({ names }) => [...names].sort(),
+    decode: (names: string[]) => ({ pair: new Pair({}, {}), names: new Set(names) }),
+    contents: (x) => (x instanceof Pair ? x.parts() : undefined),
+  };
+  const { app } = prepare({ initial, apply: () => ({ state: initial }), codec: { state } });
+  expect([...app.machine.init.state.names]).toEqual(['z', 'a']);
+  expect(() => [...app.save({ state: initial })]).toThrow('is no longer the same object');
+});
