@@ -33,7 +33,8 @@ export interface Application<V, O, R> {
   /**
    * Serializes the state for a snapshot, as pieces of JSON data. The server takes one piece per
    * turn, so a large state does not block it. `undefined` is no piece, but a pause that only ends
-   * the turn. If it throws, the server keeps all commands, reports the error, and tries again later.
+   * the turn. If it throws, the server keeps all commands, reports the error, and tries again
+   * later.
    */
   save(value: V): Iterable<unknown>;
   /**
