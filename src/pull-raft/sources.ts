@@ -124,6 +124,18 @@ export function afterTimeout<S extends Member>(
   return { state, candidates: isStuck ? peers(c, i).filter((j) => j !== s.syncSource) : none() };
 }
 
+/**
+ * True if the sender may be a primary that has removed itself. It tells the new voters only to a
+ * server that pulls from it and has its whole log (`handsDownConfig` in step.ts).
+ */
+function mayHaveRetired(s: PullRaftState, m: PullEntriesResponse): boolean {
+  return (
+    s.config !== undefined &&
+    m.syncSource === undefined &&
+    compare(m.position, LastPosition(s)) === 0
+  );
+}
+
 /** True if a candidate's response shows that the server should pull from that candidate. */
 export function shouldSwitch(
   c: PullRaftConfig,
@@ -134,7 +146,7 @@ export function shouldSwitch(
   if (sourcesOf(c) === undefined || m.exclusive || m.from === s.syncSource) return false;
   // A server that is ahead cannot have got its last entry through this server.
   if (reviewOf(s).contact === 0)
-    return m.index === LastIndex(s) && Newer(m.position, LastPosition(s));
+    return m.index === LastIndex(s) && (Newer(m.position, LastPosition(s)) || mayHaveRetired(s, m));
   const keepsUp = m.position.term === s.currentTerm && m.position.index >= m.index;
   return (
     keepsUp &&

@@ -169,7 +169,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   },
   /**
    * A server chooses the primary. With `sources`, it also chooses a server that has answered and is
-   * ahead or preferred.
+   * ahead or preferred. After a change of members, one that is level and has no source counts too.
    */
   ChoosesUsefulSources: (c, { a, before, state, taken }) => {
     const chosen = taken.flatMap((input) => (input.type === 'ChooseSyncSource' ? [input.j] : []));
@@ -182,6 +182,8 @@ const RULES: Readonly<Record<string, Rule>> = {
     if (a.type !== 'Receive' || chosen.some((j) => j !== a.m.from)) return false;
     if (isOfPrimary(a.m, state)) return true;
     if (sourcesOf(c) === undefined || a.m.type !== 'PullEntriesResponse') return false;
+    const isLevel = !Newer(LastPosition(before), a.m.position);
+    if (isLevel && before.config !== undefined && a.m.syncSource === undefined) return true;
     return Newer(a.m.position, LastPosition(before)) || isPreferred(c, a.m.from);
   },
   /**

@@ -110,6 +110,18 @@ it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>
   },
 );
 
+it.each<[string, string, PullEntriesResponse]>([
+  ['is level and has no source', 'b', idle],
+  ['is level and has a source', 'a', pulling],
+  ['is behind and has no source', 'a', { ...idle, position: at(1) }],
+])(
+  'after a change of members, a secondary without a primary may switch to a retired one (case: a peer that %s) (the paper, sync source)',
+  (_, source, m) => {
+    const changed = { voters: config.servers, learners: [], version: 2, term: 2 };
+    expect(receive({ ...cutOff, config: changed }, m).state.syncSource).toBe(source);
+  },
+);
+
 it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>]>([
   ['a preferred member that is behind', 'a', { ...pulling, position: at(1) }, {}],
   ['a preferred member with an older log', 'a', { ...pulling, position: at(2, 1) }, {}],

@@ -98,3 +98,22 @@ it.each(PROTOCOLS)('a server of %s that may not campaign forgets a silent leader
   expect(status()?.leader).not.toBe('n1');
   expect(cluster.sent.get('n3 n1') ?? 0).toBeLessThan(20_000);
 });
+
+it('a restored voter of pull-raft that has all entries learns the voters from a retired primary', () => {
+  const servers = ['n1', 'n2', 'n3'];
+  const settings = { members: ['n1', 'n2'], servers, heartbeat: 100, election: ELECTION };
+  const cluster = withProtocol('pull-raft', (runnable) => threeServers(runnable, settings));
+  const change = ledByFirst(cluster);
+  change({ type: 'AddLearner', j: 'n3' });
+  const copy = new Map(cluster.disks.get('n2'));
+  cluster.crash('n3');
+  change({ type: 'ChangeVoters', voters: ['n2', 'n3'], force: true });
+  expect(cluster.servers.get('n1')?.status().groups[0]?.voters).toEqual(['n2', 'n3']);
+
+  for (const name of ['n1', 'n2']) cluster.crash(name);
+  cluster.disks.set('n2', copy);
+  for (const name of servers) cluster.boot(name);
+  cluster.run(20 * ELECTION);
+  expect(['n2', 'n3']).toContain(cluster.leader());
+  expect([total(cluster, 'n2'), cluster.failed]).toEqual([1, []]);
+});
