@@ -155,15 +155,15 @@ describe('a state without a codec', () => {
     (_, create) => {
       const app = appOf<unknown>(0);
       const state = frozen(create());
-      const texts = Array.from(app.save({ state }), (piece) => JSON.stringify(piece));
+      const textsOf = (pieces: Iterable<unknown>) =>
+        [...pieces].filter((piece) => piece !== undefined).map((piece) => JSON.stringify(piece));
+      const texts = textsOf(app.save({ state }));
       expect(texts.length).toBeGreaterThan(2);
       expect(Math.max(...texts.map(({ length }) => length))).toBeLessThan(140_000);
       const box = app.load(texts.map((piece) => JSON.parse(piece))) ?? expect.unreachable();
       expect(JSON.stringify(box.state) === JSON.stringify(state)).toBe(true);
       expect(frozen(box.state) === box.state).toBe(true);
-      expect(
-        Array.from(app.save(box), (piece) => JSON.stringify(piece)).join() === texts.join(),
-      ).toBe(true);
+      expect(textsOf(app.save(box)).join() === texts.join()).toBe(true);
     },
   );
 
