@@ -218,16 +218,16 @@ export class LayoutComparison {
 
   private compareItems(n: number, a: object, b: object): void {
     const { kind, items, isPersistent } = formOf(a);
-    const ourKeys = keysIn(a);
-    const keys = keysIn(b);
+    const ours = items(a);
+    const theirs = items(b);
+    const ourKeys = keysIn(a, ours);
+    const keys = keysIn(b, theirs);
     const { contents, pairsByPosition } = this.rules;
     const partners = partnersOf(ourKeys, keys, withKnownValues(contents), pairsByPosition);
-    const ours = kind === 'map' ? items(a) : [];
-    const theirs = kind === 'map' ? items(b) : [];
     for (const [index, key] of ourKeys.entries()) {
       const at = partners?.[index] ?? index;
       if (isObject(key)) this.add(key, keys[at], n, { step: stepTo.key(at) });
-      const value = valueIn(ours[index]);
+      const value = kind === 'map' ? valueIn(ours[index]) : undefined;
       if (isObject(value) || value === 0)
         this.add(value, valueIn(theirs[at]), n, { step: stepTo.value(labelOf(keys[at], at)) });
     }

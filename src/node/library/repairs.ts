@@ -111,10 +111,15 @@ export function labelOf(key: unknown, position: number): string {
   return typeof key === 'bigint' ? `${key}n` : String(key);
 }
 
-/** The keys of a map, or the members of a set. */
-export function keysIn(view: object): readonly unknown[] {
-  const { kind, items } = formOf(view);
-  return kind === 'map' ? items(view).map((entry) => asGiven<unknown[]>(entry)[0]) : items(view);
+/**
+ * The keys of a map, or the members of a set.
+ * @param items its items, if the caller has listed them already
+ */
+export function keysIn(
+  view: object,
+  items: readonly unknown[] = formOf(view).items(view),
+): readonly unknown[] {
+  return formOf(view).kind === 'map' ? items.map((entry) => asGiven<unknown[]>(entry)[0]) : items;
 }
 
 export const stepTo = {
